@@ -82,7 +82,8 @@ public static class GatewayApi
         UnreadableBlobs probe = ActivatorUtilities.CreateInstance<UnreadableBlobs>(services);
         ProbeBudget budget = new(services.GetRequiredService<NetworkClock>().Underlying);
 
-        // Without the grace period, any client could trigger an alert by using up the probe budget with a few requests.
+        // Any client can use up the budget for probing blobs with a few requests. The grace period prevents such a short burst from
+        // triggering an alert.
         Problem skipped = new("probes_skipped") { Grace = TimeSpan.FromSeconds(30) };
         services.GetService<HealthRegistry>()?.Watch(skipped, budget.FindProblem);
         ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, probe, budget).Map(routes);

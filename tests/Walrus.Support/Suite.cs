@@ -69,7 +69,9 @@ public enum Suite
     /// <summary>Tests that restore a backup after data loss or an intrusion.</summary>
     Backups,
 
-    /// <summary>Runs the S3 simulation with random seeds for 20 minutes. Small servers fill up, are killed and are restored.</summary>
+    /// <summary>
+    /// Runs the S3 simulation with random seeds for 20 minutes. The simulation fills, kills and restores servers that have little space.
+    /// </summary>
     Space,
 
     /// <summary>Builds the NuGet packages from a fresh clone, and uses them as the documentation describes.</summary>

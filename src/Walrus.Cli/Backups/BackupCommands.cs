@@ -47,7 +47,8 @@ internal static class BackupCommands
         command.Arguments.Add(serverOptions);
         return new ForwardedCommand(console, command, ReadArguments).With(options);
 
-        // FILE is optional, so the parser may mistake the first server option for it. Passing FILE first keeps the order in both cases.
+        // FILE is optional, so the parser may mistake the first server option for FILE. Forward that value first. The arguments then keep
+        // their original order, whether the value is a file or an option.
         string[] ReadArguments(ParseResult parsed) =>
             parsed.GetValue(file) is { } first ? [first, .. parsed.GetValue(serverOptions) ?? []] : parsed.GetValue(serverOptions) ?? [];
     }

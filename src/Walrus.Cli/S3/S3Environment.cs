@@ -71,7 +71,7 @@ internal sealed class S3Environment
     public static Uri? FindEndpoint(string text) =>
         NetworkOptions.Find(text) is { PathAndQuery: "/", UserInfo: "", Fragment: "" } url ? url : null;
 
-    /// <summary>Reads lines of <c>NAME=value</c>, without quotes.</summary>
+    /// <summary>Parses lines of the form <c>NAME=value</c>. Values are taken literally, so they must not be quoted.</summary>
     /// <param name="served">The <c>walrus serve</c> data folder that the text was read from, or null.</param>
     public static S3Environment Parse(string source, string text, ServedFolder? served = null)
     {

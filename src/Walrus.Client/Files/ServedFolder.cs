@@ -2,7 +2,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Client.Files;
 
-/// <summary>The data folder of <c>walrus serve</c>. Commands find the server by reading the files that it writes here.</summary>
+/// <summary>The data folder of <c>walrus serve</c>. The server writes files here that tell other commands how to reach it.</summary>
 internal sealed record ServedFolder(string Root)
 {
     /// <summary>

@@ -224,7 +224,8 @@ internal sealed record ProcessStatusBody(
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 
     /// <summary>
-    /// Describes a problem of this process. If the server withheld the problem's cause, describes the affected disks and how to fix them.
+    /// Describes one of this process's problems. If it is a disk problem and the server withheld the cause, the text lists the affected
+    /// disks and how to fix them.
     /// </summary>
     public string Describe(ActiveProblemBody problem)
     {

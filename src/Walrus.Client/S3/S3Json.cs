@@ -216,7 +216,7 @@ internal sealed record S3FindingBody(
 /// </summary>
 internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool IsComplete = false, string[]? Warnings = null)
 {
-    /// <summary>The lowest rate at which the content can be read, in bytes per second.</summary>
+    /// <summary>The lowest value that a client may pass as <c>read-rate</c>, in bytes per second.</summary>
     public const long MinReadRate = 64 << 10;
 
     /// <summary>The number of bytes read so far, or null if the check does not read content.</summary>

@@ -53,7 +53,8 @@ internal sealed record S3KeyOrder(
     string? Name = null, string? AccessKey = null, string? SecretKey = null, string? User = null, string[]? Buckets = null,
     bool ReadOnly = false, string? Policy = null, DateTimeOffset? Expires = null)
 {
-    // This is far above the server's limit for a policy, even in UTF-32.
+    // The size limit for a file that contains a policy or a secret. The largest policy that the server accepts fits easily, even if the
+    // file is encoded in UTF-32.
     private const int MaxFileBytes = 128 << 10;
 
     /// <summary>Whether the key has a property that releases before 1.4 do not know.</summary>

@@ -37,7 +37,10 @@ internal interface IInProcessNode
     /// <summary>Confirms a blob whose slivers the node has already received.</summary>
     Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence);
 
-    /// <summary>Returns the node's key in a committee, so that a certificate can be prepared before the node has confirmed.</summary>
+    /// <summary>
+    /// Returns the key with which the node signs as a member of the given committee. The caller can then prepare a certificate before the
+    /// node has confirmed the blob.
+    /// </summary>
     BlsSecretKey? FindKey(CertifyingCommittee committee);
 }
 

@@ -78,7 +78,7 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
             if (!hasRelapsed)
                 return true;
 
-            // The node passed an earlier probe and then failed again. A node with a dead disk behaves like this, so check its health too.
+            // The node passed an earlier probe and then failed again. Its disk may be dead, so also ask the node for its health report.
             NodeHealth health = await node.GetHealthAsync(detailed: false, CancellationToken.None).ConfigureAwait(false);
             return !health.Problems.Contains(NodeHandicaps.DiskFailed);
         }

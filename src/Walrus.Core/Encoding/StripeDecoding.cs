@@ -23,9 +23,9 @@ internal sealed class StripeDecoding : IUnitWorker, IDisposable
     }
 
     /// <param name="pieces">
-    /// The stripe's part of each input sliver, sorted by index. There must be exactly as many as decoding requires.
+    /// The part of each input sliver that lies in this stripe, sorted by index. Pass exactly as many pieces as decoding requires.
     /// </param>
-    /// <param name="sources">Receives the stripe of each source sliver.</param>
+    /// <param name="sources">One buffer for each source sliver, which receives the decoded bytes.</param>
     public static void Run(RedStuffParameters parameters, Sliver[] pieces, Memory<byte>[] sources, EncodingOptions options)
     {
         foreach (Sliver piece in pieces.TakeWhile(piece => piece.Index.Value < sources.Length))

@@ -10,7 +10,7 @@ public static partial class DurableFile
     private const int Interrupted = 4, InvalidArgument = 22, NoSuchControl = 25, NotSupportedOnMacOS = 45;
     private const int FullSync = 51;
 
-    /// <summary>Writes a stream's buffer, and makes its file durable.</summary>
+    /// <summary>Flushes a stream's buffer to its file, and makes the file durable.</summary>
     /// <exception cref="IOException">The data may not have reached the disk.</exception>
     internal static void Sync(FileStream stream)
     {

@@ -74,8 +74,8 @@ public sealed class ConfirmationAggregator
     }
 
     /// <summary>
-    /// Starts to sign and verify a certificate for the whole committee. This work runs in the background while the nodes sync the blob to
-    /// disk. The aggregator returns the certificate only after every member has confirmed.
+    /// Prepares a certificate in advance, by signing with every member's key and verifying the result. This work runs in the background
+    /// while the nodes sync the blob to disk. The prepared certificate is used only after every member has confirmed the blob.
     /// </summary>
     /// <param name="keys">The key of each member, in the committee's order.</param>
     internal void Anticipate(BlsSecretKey[] keys)

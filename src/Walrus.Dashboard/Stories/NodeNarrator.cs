@@ -83,7 +83,7 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
     private Incident? TellExclusion() => membership.FindExclusion(node.Id, epoch) switch
     {
-        // The exclusion is not reported if the node leaves the committee in the next epoch anyway.
+        // Do not report that the node was excluded from a later committee if it is not a member in the next epoch anyway.
         _ when WasMember(epoch + 1) == false => null,
         Exclusion.Expelled => new Incident(
             Level.Warning, "failed the storage challenge again", $"It had also failed in epoch {epoch - 1}, so {DescribeExclusion()}."),
@@ -118,7 +118,10 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
             : null;
     }
 
-    /// <summary>Gives advice for the node's state today, because the fault may have been repaired since the epoch.</summary>
+    /// <summary>
+    /// Returns advice based on the node's current state. The epoch being described may be in the past, and the node may have been repaired
+    /// since then.
+    /// </summary>
     private string Advise()
     {
         if (view.Moment.TroubledDisks.FirstOrDefault(entry => entry.Disk.Nodes.Contains(node.Name)).Trouble is { } trouble)

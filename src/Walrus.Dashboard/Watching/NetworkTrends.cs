@@ -120,7 +120,8 @@ public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMe
 
         public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
         {
-            // A busy machine may skip steps, so measure the time since the last sample, and round it to whole steps.
+            // A busy machine may skip samples. Therefore measure the time since the last sample, and round it to a multiple of the sampling
+            // interval.
             TimeSpan length = Step * Math.Max(1, Math.Round(clock.Underlying.GetElapsedTime(_sampled) / Step));
             _sampled = clock.Underlying.GetTimestamp();
             TrendPoint point = await trends.SampleAsync(_traffic, length, cancellationToken);

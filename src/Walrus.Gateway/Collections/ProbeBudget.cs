@@ -5,7 +5,7 @@ using Walrus.Gateway.Http;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Limits how many blobs clients may probe. A probe checks that a blob is still stored, and costs a request to every node.
+/// Limits the rate at which clients may probe blobs. A probe checks that a blob is still stored, and costs a request to every node.
 /// </summary>
 internal sealed class ProbeBudget(TimeProvider time)
 {
@@ -16,8 +16,9 @@ internal sealed class ProbeBudget(TimeProvider time)
     private long _skippedAt;
 
     /// <summary>
-    /// Returns false if other clients have used up the shared budget. The caller must then answer without probing. Publishing depends on
-    /// these requests, so refusing them would let anyone stop all publishing by using up the budget.
+    /// Charges a client for probing blobs. Returns false if other clients have used up the shared budget. The caller must then skip the
+    /// probes, but still answer the request, because publishing needs the answer. Otherwise, anyone could stop all publishing by using up
+    /// the budget.
     /// </summary>
     /// <exception cref="RefusalException">The client has used up its own budget.</exception>
     public async Task<bool> TryPayAsync(IPAddress? client, int blobs, CancellationToken cancellationToken)

@@ -25,8 +25,8 @@ internal sealed class LedgerStarter(
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         TimeSpan silence = 1.5 * options.IdleBlock;
-        // Report a missing block only if the wait really timed out. A much shorter wait was ended by a block, and a much longer one means
-        // that this process was paused.
+        // Report that no block arrived only if the wait lasted about as long as its timeout. A much shorter wait means that a block did
+        // arrive. A much longer wait means that this process was paused.
         if (!_moved.IsCompleted && clock.Underlying.GetElapsedTime(_waitingSince) / silence is > 0.5 and <= 1.5)
         {
             replica.RecordSilence(new TimeoutException($"no block came for {silence.TotalSeconds:0} s."));

@@ -37,8 +37,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 
     /// <summary>
-    /// Imports S3's database. The quilts of small files may no longer exist, so those files are queued to be packed again. A backup taken
-    /// with <c>--hold</c> keeps its quilts, and needs no packing.
+    /// Imports S3's database. Small files are queued to be packed again, because the quilts that contained them may no longer exist. This
+    /// is unnecessary if the backup was taken with <c>--hold</c>, which protects the quilts from deletion.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {

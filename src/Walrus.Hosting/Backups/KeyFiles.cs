@@ -23,7 +23,7 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
         foreach (string file in Directory.GetFiles(folder, "*.key").Concat(Directory.GetFiles(folder, $"*{OperatorNote.Extension}")))
             keys[Path.GetFileName(file)] = File.ReadAllBytes(file);
 
-        // Skip a damaged settings file, so that it cannot overwrite the intact copy on the disks.
+        // Skip a damaged settings file. Otherwise it could replace the intact settings that are saved on the sliver disks for recovery.
         string settings = Path.Combine(folder, ServedFolder.SettingsName);
         if (File.Exists(settings) && File.ReadAllBytes(settings) is var json && ServeSettings.TryParse(json) is not null)
             keys[ServedFolder.SettingsName] = json;

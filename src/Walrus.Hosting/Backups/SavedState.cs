@@ -36,8 +36,9 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Moves the event log aside if it may belong to a different history than the restored ledger. The server does not rebuild events from
-    /// before its snapshot, so wrong events would stay forever. Returns the log's new folder, or null if the log was not moved.
+    /// Moves the event log aside if it may belong to a different history than the restored ledger. The server rebuilds only the events that
+    /// follow the restored snapshot, so it would never correct earlier events. Returns the log's new folder, or null if the log was not
+    /// moved.
     /// </summary>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {

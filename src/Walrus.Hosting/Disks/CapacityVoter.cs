@@ -65,8 +65,8 @@ internal sealed class CapacityVoter(
     }
 
     /// <summary>
-    /// Lists the nodes that can vote, each with the capacity that it wants. Decreases come first, to avoid selling too much space: the
-    /// capacity rises immediately, but falls only with the next committee.
+    /// Lists the nodes that can vote, each with the capacity that it wants. Nodes that want less capacity are listed first, to avoid
+    /// selling too much space. The order matters because the network's capacity rises immediately, but falls only with the next committee.
     /// </summary>
     private (LocalNode Node, ulong Wanted)[] ListVoters()
     {

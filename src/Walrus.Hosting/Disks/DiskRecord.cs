@@ -29,8 +29,8 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     public string[] Leaving { get; init; } = [];
 
     /// <summary>
-    /// The nodes that had already lost their store on this disk when the record was saved. Replacing the disk loses no further data of
-    /// theirs.
+    /// The nodes that had already lost their store on this disk when the record was saved. These nodes lose no more data if the disk is
+    /// replaced.
     /// </summary>
     public string[] OutOfService { get; init; } = [];
 

@@ -39,8 +39,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     }
 
     /// <summary>
-    /// Lists the disks that must not be replaced until the server has started. A replacement is safe only if the other disks have enough
-    /// complete shards, and only running nodes can verify that.
+    /// Lists the disks whose replacement must wait until the server has started. Replacing a disk is safe only if the other disks have
+    /// enough complete shards. Only running nodes can check that.
     /// </summary>
     public KnownDisk[] ListEarlyReplacements()
     {
@@ -75,10 +75,12 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // Release 1.3 saved no shard counts, and recorded the nodes of a failed disk as healing.
+        // A new loss normally means that a working disk is being removed. The exception is a record from release 1.3, which has no shard
+        // counts. In such a record, a healing node may be on a disk that has already failed.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
 
-        // A rebuilding node provides no redundancy. Before a working disk is removed, be stricter, and leave out the healing nodes too.
+        // The shards of a rebuilding node never count as readable. If a working disk is being removed, the check is stricter: the shards of
+        // healing nodes do not count either.
         string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
         int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));
         if (left >= Needed)

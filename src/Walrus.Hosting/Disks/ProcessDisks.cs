@@ -85,8 +85,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     public bool HasRun(string node) => _record.Rosters.ContainsKey(node) || _disks.Exists(disk => DiskFolders.HasStore(disk.Folder, node));
 
     /// <summary>
-    /// Opens a node's stores on its assigned disks, and on any former disks that still have its data. A node without a usable disk gets an
-    /// empty store, so that it can run until a disk is mounted.
+    /// Opens a node's stores on its assigned disks, and on any previously assigned disks that still have its data. A node without a usable
+    /// disk gets an empty store, so that it can run while it waits for a disk to be mounted.
     /// </summary>
     public async Task<MultiDiskStore> OpenStoreAsync(string node, CancellationToken cancellationToken)
     {
@@ -109,7 +109,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     }
 
     /// <summary>
-    /// Removes the emptied disks from the record, and saves the record. Call this after all stores are open and before any store is used.
+    /// Updates and saves the <c>DiskRecord</c>, leaving out the disks that have been emptied. Call this after all stores are open and
+    /// before any store is used.
     /// </summary>
     /// <exception cref="IOException">No disk can be used.</exception>
     public void FinishOpening()
@@ -127,7 +128,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    /// <summary>Returns whether the record of the disks says that a node lacks slivers.</summary>
+    /// <summary>Returns whether a node is recorded as still lacking slivers.</summary>
     public bool IsHealing(string node)
     {
         lock (_lock)
@@ -171,8 +172,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             _record.Shards[node] = condition.Owned + condition.Outgoing;
             _record.Healing = condition.LacksSlivers ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
 
-            // Shards that are moving to other nodes were lost with the store too. The rebuild is not finished until those moves are
-            // complete.
+            // When a node loses its store, it also loses the shards that it is handing to other nodes. The node therefore counts as
+            // rebuilding until those shards have moved.
             if (condition is { LacksSlivers: false, Outgoing: 0 })
                 _record.Rebuilding = [.. _record.Rebuilding.Except([node])];
         }

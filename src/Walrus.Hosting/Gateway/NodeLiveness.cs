@@ -76,7 +76,8 @@ internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMe
     }
 
     /// <summary>
-    /// While this process catches up with the ledger, it may be probing a former committee. No value is returned during that time.
+    /// Returns a metric's value from the latest probe of the nodes. Returns no value while this process catches up with the ledger, because
+    /// the probed nodes may belong to a former committee.
     /// </summary>
     private Measurement<double>[] Measure(Func<Margin, double> value) =>
         _latest is { Status.Ledger.CatchingUpTo: null } latest ? [new Measurement<double>(value(latest.Margin))] : [];

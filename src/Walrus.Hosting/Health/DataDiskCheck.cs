@@ -7,11 +7,11 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Reports when a disk runs out of space, inodes or quota. Covers the disks of the data folder, the journal and the spool (temporary
-/// files). The reported free space ignores quotas, so this job writes a small test file to each disk. All other failures are reported by
-/// the components that use these disks.
+/// Reports when a disk runs out of space, inodes or quota. This job checks the disks that hold the data folder, the journal and the spool
+/// (temporary files). It writes a small test file to each disk, because the operating system ignores quotas when it reports free space. All
+/// other failures are reported by the components that use these disks.
 /// </summary>
-/// <param name="disks">The components on each file system.</param>
+/// <param name="disks">For each file system, the components that write to it.</param>
 internal sealed class DataDiskCheck(DiskUser[][] disks, HealthRegistry registry) : IJob
 {
     // Write a whole block, because a file system may store a smaller file in its inode without allocating space.

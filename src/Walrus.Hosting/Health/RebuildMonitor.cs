@@ -11,16 +11,16 @@ using Walrus.Node.Healing;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Tracks a node's rebuild, from the loss of data until the node has all its slivers again. This class must remember the loss, because the
-/// later stages of a rebuild look like routine work.
+/// Tracks a node's rebuild, which lasts from a loss of data until the node has all its slivers again. The later stages of a rebuild look
+/// like routine healing, so this class remembers which nodes have lost data.
 /// </summary>
 internal sealed class RebuildMonitor(
     ProcessParts parts, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees)
 {
     private readonly Lock _lock = new();
 
-    // The nodes that are recovering from a loss. After startup, a node needs a moment to examine its store and detect a loss. The initial
-    // set therefore comes from the saved DiskRecord.
+    // The nodes that are recovering from data loss. The set is initialized from the saved DiskRecord, because a node cannot report a loss
+    // right after startup. The node must first examine its store.
     private readonly HashSet<string> _afterLoss =
         [.. from node in nodes.All where parts.Disks?.IsHealing(node.Name) == true select node.Name];
 

@@ -25,7 +25,7 @@ internal sealed class NodeAddresses(
 
     private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // StartAsync passes the remaining nodes to StepAsync through this task. Waiting for StepAsync cannot deadlock, because the job runner
+    // The nodes that StartAsync leaves for StepAsync to check. StartAsync can wait for StepAsync without a deadlock, because the job runner
     // has already started.
     private readonly TaskCompletionSource<HostedNode[]> _later = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HostedNode[]? _pending;
@@ -55,7 +55,8 @@ internal sealed class NodeAddresses(
         HostedNode[] later = await _later.Task.WaitAsync(cancellationToken);
         if (_mustCatchUp && later is not [])
             await replica.WaitUntilCurrentAsync(cancellationToken);
-        // If the operator registers a node later, keep the URL from that registration instead of the configured one.
+        // If a node is not on the ledger yet, ignore its configured URL. The node keeps the URL that the operator gives when registering
+        // it.
         _pending ??= [.. later.Select(hosted => Find(hosted) is null ? hosted with { IsUrlGiven = false } : hosted)];
         HostedNode[] known = [.. _pending.Where(hosted => Find(hosted) is not null)];
         bool[] isRecorded = await Task.WhenAll(known.Select(hosted => TryRegisterAsync(hosted, cancellationToken)));

@@ -128,8 +128,8 @@ public sealed record ServerOptions
     internal IPAddress DashboardAddress => DashboardBind ?? Bind;
 
     /// <summary>
-    /// Whether the gateway is reachable only from this machine, while S3 or the dashboard has its own address. A private gateway uses no
-    /// TLS. The dashboard does not link to it, and requires sign-in for the metrics.
+    /// Whether the gateway is private: it listens only on loopback, and S3 or the dashboard has its own bind address. A private gateway
+    /// uses no TLS, and the dashboard does not link to it. With a private gateway, the dashboard serves metrics only after sign-in.
     /// </summary>
     internal bool HasPrivateGateway =>
         Roles.HasFlag(ServerRoles.Gateway) && IPAddress.IsLoopback(Bind) && (S3Bind ?? DashboardBind) is not null;

@@ -68,8 +68,8 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
     }
 
     /// <summary>
-    /// Saves the recovery copy's changes to S3's catalog. The changes build on a snapshot that is stored in slivers, which cannot be read
-    /// during a restore. The server therefore imports the changes at its next start.
+    /// Saves the S3 catalog changes from the recovery copy in a file, which the server imports at its next start. The changes cannot be
+    /// applied now, because they build on a snapshot. That snapshot is stored in slivers, which cannot be read during a restore.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {

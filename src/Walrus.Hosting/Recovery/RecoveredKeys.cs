@@ -11,8 +11,8 @@ namespace Walrus.Hosting.Recovery;
 internal static class RecoveredKeys
 {
     /// <summary>
-    /// Returns the keys from the shares on the disks and from the archive. The result may be empty if the server has another source of
-    /// keys.
+    /// Rebuilds the keys from the key shares on the disks, and adds the keys from the archive, if there is one. The result may be empty if
+    /// the server already has a cluster secret, a seed or key files.
     /// </summary>
     /// <exception cref="BackupException">No keys were found, or the archive is from another network.</exception>
     public static async Task<KeyFiles> FindAsync(ServerOptions options, string network, BackupArchive? archive, ProgressLog progress)

@@ -12,8 +12,8 @@ internal sealed record RecoveryLimits(ScrubPlan? Scrub)
     public TimeSpan MaxLag { get; init; } = PromisedLag;
 
     /// <summary>
-    /// How long to tolerate a lagging recovery copy, or an unreadable S3 catalog, before continuing without it. This is also the retry
-    /// delay for scrubs and snapshots.
+    /// How long to wait for a lagging recovery copy to catch up, or for the S3 catalog to become readable. This is also the delay before a
+    /// failed scrub or snapshot is retried.
     /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 

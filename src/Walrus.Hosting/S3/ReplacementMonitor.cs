@@ -49,6 +49,8 @@ internal sealed class ReplacementMonitor : IJob
         return Task.FromResult(_isPaused ? StepResult.Done : StepResult.Finished);
     }
 
-    /// <summary>Returns whether a node has finished its repair. An empty plan means that the repair has not started yet.</summary>
+    /// <summary>
+    /// Returns whether a node has finished its repair. If the repair's plan lists no owned shards, the repair has not started yet.
+    /// </summary>
     private bool HasHealed(LocalNode node) => _healers.For(node).Repair is { Plan.Owned.IsEmpty: false, IsComplete: true, Cursor.Left: 0 };
 }

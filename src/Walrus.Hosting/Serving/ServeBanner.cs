@@ -88,7 +88,8 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         bool isCompact = options.S3Settings.Encoding == BucketEncoding.Compact;
         int mayFail = (margin with { HasCompactBlobs = isCompact || margin.HasCompactBlobs }).OfDisks().Reads;
 
-        // While a disk is missing, no compact blob fits, and S3 uses the full encoding. Report the free space for that encoding then.
+        // While a disk is missing, S3 cannot store compact blobs and uses the full encoding instead. In that case, report the free space
+        // for the full encoding.
         (string encoding, ulong bytes) = isCompact && status.Room?.CompactBytes is { Value: > 0 and var compact }
             ? ("compact", compact)
             : ("full", status.Room?.FullBytes.Value ?? 0);

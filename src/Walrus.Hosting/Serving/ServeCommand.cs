@@ -9,7 +9,9 @@ using Walrus.Hosting.Process;
 
 namespace Walrus.Hosting.Serving;
 
-/// <summary>Implements <c>Walrus.Server serve</c>, which <c>walrus serve</c> and its systemd unit run.</summary>
+/// <summary>
+/// Implements the command <c>Walrus.Server serve</c>. Both <c>walrus serve</c> and the server's systemd unit invoke this command.
+/// </summary>
 internal sealed class ServeCommand
 {
     private const int Done = 0, WrongUsage = 2;
@@ -72,7 +74,8 @@ internal sealed class ServeCommand
         new(name) { Description = description, Arity = ArgumentArity.Zero };
 
     /// <summary>
-    /// Rejects misspelled options, which the parser treats as disks. An option's value may be a secret, so the error omits it.
+    /// Rejects misspelled options, which the parser mistakes for disk paths. The error shows only the option's name, because the value may
+    /// be a secret.
     /// </summary>
     private static void RefuseOptions(ArgumentResult disks)
     {

@@ -117,7 +117,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             throw new OptionException($"There is no folder {missing}. {advice}");
         }
 
-        // If /mnt/disk3 is not mounted, it is on the same file system as /mnt. Detect that by looking for the other disks' mount points.
+        // If /mnt/disk3 is not mounted, it is an ordinary folder on the file system that holds /mnt. So a disk is probably not mounted if
+        // its file system contains another disk's mount point.
         Mount[] mounts = Array.ConvertAll(disks, Mount.Of);
         foreach ((string disk, Mount mount) in disks.Zip(mounts))
         {
@@ -156,7 +157,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
-        // If a disk has a recovery copy, this is an existing server that has lost its data folder. Startup reports that with better advice.
+        // Skip the mount check if a disk has a recovery copy. The server then already exists, but has lost its data folder. Startup reports
+        // that loss later, with better advice than this check gives.
         if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)

@@ -1,7 +1,7 @@
 namespace Walrus.Hosting.Serving;
 
 /// <summary>The arguments of a <c>walrus serve</c> command.</summary>
-/// <param name="Disks">The disks as they were typed. Empty to use those of the last start.</param>
+/// <param name="Disks">The disk paths as the operator typed them. If there are none, the saved paths are used.</param>
 /// <param name="Options">The server options, by their names without dashes.</param>
 internal sealed record ServeRequest(string[] Disks, IReadOnlyDictionary<string, string> Options)
 {

@@ -17,7 +17,10 @@ internal sealed record ServeSettings(string[] Disks, SortedDictionary<string, st
         RespectRequiredConstructorParameters = true,
     };
 
-    /// <summary>The certificate of <c>--self-signed</c>. It is kept here so that applications still trust a recovered server.</summary>
+    /// <summary>
+    /// The certificate that was generated for <c>--self-signed</c>. It is saved with the settings, so that a recovered server has the same
+    /// certificate and applications still trust that server.
+    /// </summary>
     public SelfSignedCertificate? SelfSigned { get; init; }
 
     /// <summary>Returns the settings of a folder, or null if it has none.</summary>

@@ -18,7 +18,7 @@ internal enum KeepReason
 
 /// <summary>An absent or suspended member that stays in the committee, because moving its shards would do harm.</summary>
 /// <param name="Shards">The number of shards that it keeps.</param>
-/// <param name="Receiver">A node that would receive some of the shards, but lacks the space or would then hold a third of all.</param>
+/// <param name="Receiver">A node that cannot take the shards, because it lacks space or would hold too many.</param>
 internal sealed record KeptNode(ObjectId Node, int Shards, KeepReason Reason, ObjectId Receiver);
 
 /// <summary>
@@ -32,7 +32,7 @@ internal static class KeepingRules
 
     /// <summary>
     /// Returns the absent or suspended members that would keep their shards if a committee were selected now. Members are evaluated one at
-    /// a time, so that the same free space is not counted for two moves.
+    /// a time, so that the shards of two members are never assigned to the same free space.
     /// </summary>
     public static IReadOnlyList<KeptNode> FindKept(LedgerState state, ActiveSet candidates)
     {
@@ -70,8 +70,9 @@ internal static class KeepingRules
         Apply(state) && (state.Attendance.Value.Absent.Contains(node) || (isFailing && state.Challenge.Value.Failing.Contains(node)));
 
     /// <summary>
-    /// Lists the absent or suspended members, ordered by id. Each may keep the shards that its stake would earn, plus one. The extra shard
-    /// is a tolerance, because rewards slowly increase the other members' stakes.
+    /// Lists the absent or suspended members, ordered by id, with the number of shards that each may keep. The limit is the number that the
+    /// member's stake would earn, plus one. The extra shard allows for rewards, which slowly increase the other members' stakes and so
+    /// reduce this member's share.
     /// </summary>
     private static ShardTarget[] ListExcluded(LedgerState state, Committee seated, ActiveSet candidates)
     {
@@ -106,15 +107,15 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // Ignore the nodes that lack space if they would hold only a few shards in total. Otherwise, anyone could block all moves by
-        // staking a little on a tiny node.
+        // Some of the nodes that would receive shards may lack space. Ignore them if they would hold only a few shards in total. Otherwise,
+        // anyone could stop shards from moving by staking a little on a tiny node.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }
 
     /// <summary>
-    /// Returns the sold space, plus a margin for uploads during the move. The margin shrinks as the network fills, so that a dead node can
-    /// still be replaced by one of the same size.
+    /// Returns the space that has been sold, plus a margin for uploads that arrive while shards move. The margin shrinks as the network
+    /// fills, so that a dead node can still be replaced by a node of the same size.
     /// </summary>
     private static ulong CapacityNeeded(LedgerState state)
     {

@@ -31,7 +31,7 @@ internal static class CommitteeInvariants
         int cap = state.IsActive(Feature.OpenNetwork) ? shards : Apportionment.Cap(candidates.Entries.Length, shards);
         IEnumerable<string> above = next.Members.Where(member => member.Weight > cap)
             .Select(member => $"C2: member {member.Node} has {member.Weight} shards, of {cap} at most");
-        // Skip the absent and suspended members. They keep their shards under KeepingRules, and not in proportion to their stakes.
+        // Skip absent and suspended members. KeepingRules lets them keep their shards, so their shard counts need not match their stakes.
         Committee apportioned = new(
             next.Epoch, next.Members.Where(member => candidates.Contains(member.Node) || !KeepingRules.Apply(state)));
         return [.. above, .. Divisors(candidates, apportioned, cap)];

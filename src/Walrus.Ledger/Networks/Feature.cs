@@ -55,9 +55,9 @@ public enum Feature : ushort
     ImmediateCapacity = 10,
 
     /// <summary>
-    /// Lets an absent or suspended member keep its shards, but earn no rewards. This applies if the other members lack space for the
-    /// shards, or if taking them would give one member at least a third of all shards. The feature requires <see cref="OpenNetwork"/>, and
-    /// has no effect if the committee orders the ledger.
+    /// Lets an absent or suspended member keep its shards without earning rewards. This applies if the other members lack space for the
+    /// shards. It also applies if moving the shards would give one member at least a third of all shards. The feature requires
+    /// <see cref="OpenNetwork"/>, and has no effect if the committee agrees on blocks by consensus.
     /// </summary>
     KeptShards = 11,
 }
@@ -83,7 +83,7 @@ public static class Features
     /// <summary>Returns the features that a new network starts with.</summary>
     internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee, bool isProduction) => NewRules.Where(feature => feature switch
     {
-        // Independent operators must vote for compact blobs, because one absent member is enough to block their uploads.
+        // A network of independent operators enables compact blobs only by a vote, because one absent node blocks every compact upload.
         Feature.CompactBlobs => !ordersByCommittee,
         Feature.KeptShards => isProduction && !ordersByCommittee,
         _ => true,

@@ -33,8 +33,8 @@ internal static class GenesisMarks
     }
 
     /// <summary>
-    /// Returns a copy of the genesis that enables the features of a new network. The features depend on whether the network is for
-    /// production, and on whether its committee orders the ledger.
+    /// Returns a copy of the genesis with the features that a new network starts with. The set of features depends on whether the network
+    /// is for production, and on whether its committee agrees on blocks by consensus.
     /// </summary>
     public static Genesis WithNewRules(this Genesis genesis, bool isProduction = false)
     {

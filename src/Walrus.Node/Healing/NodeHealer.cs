@@ -129,7 +129,10 @@ public sealed partial class NodeHealer(
         Repair.RecordCaughtUp();
     }
 
-    /// <summary>Serializes the repair's cursor and the queue. Flush the store after this call, and only then persist the result.</summary>
+    /// <summary>
+    /// Serializes the repair's progress and the queue of blobs to heal. The caller must then flush the sliver store before saving the
+    /// returned bytes.
+    /// </summary>
     internal byte[]? Save()
     {
         // Read the cursor first, because it moves past a blob only after that blob has been queued.

@@ -64,8 +64,8 @@ internal sealed partial class NodeRepair(
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
     /// <summary>
-    /// Whether a full or failing disk prevents the node from storing its new shards. This is true only if the node still has most of its
-    /// data.
+    /// Whether a full or failing disk prevents the node from storing its new shards. The result is always false unless the node still has
+    /// most of its data.
     /// </summary>
     public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
         && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count
@@ -88,7 +88,9 @@ internal sealed partial class NodeRepair(
         }
     }
 
-    /// <summary>Resumes from a saved cursor. Without one, every blob is checked when the next epoch is entered.</summary>
+    /// <summary>
+    /// Resumes the repair from a saved cursor. If there is no cursor, the next call to <c>Enter</c> starts a check of every blob.
+    /// </summary>
     public void Resume(byte[]? saved)
     {
         RepairCursor? cursor = RepairCursor.FromBytes(saved);
@@ -158,7 +160,7 @@ internal sealed partial class NodeRepair(
     /// <summary>Moves the cursor past a new blob that the node holds or has queued.</summary>
     public void MovePast(CertifiedBlob blob) => Update(cursor => cursor with { Followed = blob.Position + 1 });
 
-    /// <summary>Records that the node has seen every certified blob, and starts any pass that is waiting.</summary>
+    /// <summary>Records that the node has seen every certified blob. If a repair pass is waiting, starts it.</summary>
     public void RecordCaughtUp()
     {
         _hasFollowed = true;

@@ -70,8 +70,8 @@ internal sealed partial class NodeScrubs(
         part.Scrub.Failure is { } cause ? $"The scrub of node {part.Node.Name} failed: {cause}" : null;
 
     /// <summary>
-    /// Queues the damaged blobs that reads have found for healing. Also starts a scrub for the other nodes on the same disk, because they
-    /// are probably damaged too.
+    /// Queues blobs for healing if a read has found them damaged. Also starts a scrub for the other nodes on the same disk, because their
+    /// data is probably damaged too.
     /// </summary>
     private void QueueDamaged(ScrubbedPart damaged)
     {

@@ -14,7 +14,9 @@ internal sealed class SpooledStripes(string folder, int slivers, int pieceLength
     private readonly BlobSpool _spool = new(folder, memoryThreshold: 0);
     private readonly NativeMemoryBlock _stripe = NativePool.Rent((long)slivers * pieceLength);
 
-    /// <summary>Returns the buffer for a sliver's piece of the next stripe.</summary>
+    /// <summary>
+    /// Returns the part of the stripe buffer that belongs to the given sliver. Fill this part before appending the stripe.
+    /// </summary>
     public Memory<byte> NextPieceOf(int sliver) => _stripe.Slice((long)sliver * pieceLength, pieceLength);
 
     /// <summary>Appends the buffered stripe to the file.</summary>

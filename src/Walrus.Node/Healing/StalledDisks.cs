@@ -14,11 +14,13 @@ internal sealed class StalledDisks(TimeProvider time)
     private static readonly TimeSpan SlowCall = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);
 
-    // For each disk, the number of running steps that released their share of the budget because the disk stalled.
+    // Counts the repair steps that are still running on each disk after it stalled. These steps have already released their share of the
+    // repair budget.
     private readonly ConcurrentDictionary<DiskStore, int> _leftSteps = new();
 
     /// <summary>
-    /// Returns true if the node must not start a repair step, because one of its disks is stalled or still has stalled steps.
+    /// Returns true if the node must not start a repair step. That is the case while one of its disks is stalled, and until the steps that
+    /// stalled on that disk have ended.
     /// </summary>
     public bool Affect(LocalNode node) => DisksOf(node).Any(disk => IsSlow(disk) || _leftSteps.GetValueOrDefault(disk) > 0);
 
@@ -35,7 +37,7 @@ internal sealed class StalledDisks(TimeProvider time)
         }
     }
 
-    /// <summary>Completes when a step ends, or when a disk of its node stalls. The caller must still await the step itself.</summary>
+    /// <summary>Waits until the given step ends or one of the node's disks stalls. The caller must still await the step.</summary>
     public async Task WatchAsync(LocalNode node, Task step)
     {
         while (!step.IsCompleted)

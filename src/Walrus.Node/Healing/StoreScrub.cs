@@ -80,8 +80,8 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
 
     private async Task<ScrubReport?> AdvanceAsync(ScrubCallbacks callbacks, CancellationToken cancellationToken)
     {
-        // Update _knownErrors only at the start of a pass. An error that occurs later then triggers another pass, which is needed if this
-        // pass has already checked that segment.
+        // Update _knownErrors only at the start of a pass, so that a new error during the pass triggers another pass. The error may be in a
+        // segment that the current pass has already checked.
         if (Cursor.Pass is null)
             (_cursor, _isRequested, _knownErrors) = (Cursor with { Pass = new ScrubPass() }, false, SegmentsWithErrors);
         ScrubPass pass = await _walk.StepAsync(Cursor.Pass!, callbacks, cancellationToken);

@@ -35,7 +35,8 @@ internal sealed partial class NodeFollower(
     // The height at which the node entered the epoch. It is set while old shards are waiting to be released.
     private ulong? _releaseAt;
     private ulong _signedHeight;
-    // The time of the last attempt to delete old shards, if their new owners were not ready. Otherwise zero.
+    // The time when the node last postponed deleting old shards because their new owners were not ready. It is zero if no deletion is
+    // postponed.
     private long _releaseDelayedAt;
 
     /// <summary>The node's status, as named in HTTP API 7.7.</summary>
@@ -100,9 +101,9 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Returns whether the node may report that it is ready for the epoch although its new shards do not fit on its disk. This avoids a
-    /// deadlock, because the shards can be reassigned only after the epoch ends. It is not allowed among independent operators, who rely on
-    /// the report.
+    /// Returns whether the node may report that it is ready for the epoch although its new shards do not fit on its disk. Without the
+    /// report, the epoch might never end, and the shards can be reassigned only after it ends. Always returns false in a network of
+    /// independent operators, because they rely on the report being true.
     /// </summary>
     private bool MayAttestWithoutGainedShards() => _repair.CannotTakeGainedShards && !HasOtherStore() && !replica.OrdersByCommittee;
 
@@ -177,8 +178,8 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Deletes the shards that the node owns in neither the current nor the previous epoch. A node with a full disk also deletes the shards
-    /// that it lost in this epoch, once their new owners have confirmed receiving them.
+    /// Deletes shards that the node does not own now and did not own in the previous epoch. If its disk is full, the node also deletes
+    /// shards that moved to other nodes in this epoch. It does so only after the new owners have confirmed receiving them.
     /// </summary>
     private async Task ReleaseOldShardsAsync()
     {

@@ -6,7 +6,7 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>Runs a separate job for each storage node of this process, so that a slow node delays no other.</summary>
-/// <param name="arguments">The arguments of the job's constructor, other than the node and services.</param>
+/// <param name="arguments">Extra arguments for the job's constructor. The node and the services are passed automatically.</param>
 internal sealed class NodeJobs<TJob>(IServiceProvider services, object[]? arguments = null) : IHostedService, IDisposable
     where TJob : class, IJob
 {

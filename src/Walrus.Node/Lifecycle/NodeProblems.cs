@@ -87,7 +87,8 @@ internal sealed partial class NodeProblems(
             registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
     }
 
-    // If no disk is in service, omit the cause and the remedy, because the failed disk is reported as a separate problem.
+    // If no disk is in service, the message says only that the node needs a working disk. It gives no cause or remedy, because the failed
+    // disk is reported as a separate problem.
     private static string? FindUploadProblem(LocalNode node) => node switch
     {
         { Store: MultiDiskStore { Disks.InService: [] } } => "refuses uploads until it has a working disk.",

@@ -60,8 +60,8 @@ internal sealed partial class NodeStatements(
     private bool IsLocal(StorageNode node) => node.Name == local.Name && node.Account == local.Account.Address;
 
     /// <summary>
-    /// Sends a transaction that corrects the node's record. Returns its effects, or null if no transaction was applied. The job's next step
-    /// checks the ledger again.
+    /// Sends a transaction that corrects the node's record on the ledger. Returns the transaction's effects, or null if no transaction was
+    /// applied. In either case, the next call to <c>StepAsync</c> checks the record again.
     /// </summary>
     private async Task<TransactionEffects?> SendAsync(ObjectId id, CancellationToken stopping)
     {

@@ -38,7 +38,8 @@ internal sealed partial class RuleAdoption(
         return StepResult.More;
     }
 
-    // KeptShards is never adopted automatically, because tests rely on a development network expelling its dead nodes.
+    // KeptShards is never adopted automatically. It can let dead nodes keep their shards, but tests expect a development network to expel
+    // such nodes.
     private static IEnumerable<Feature> ListMissing(LedgerMachine machine) => machine.MissingRules().Except([Feature.KeptShards]);
 
     private Ballot? FindNext(LedgerMachine machine)

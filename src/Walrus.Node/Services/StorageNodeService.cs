@@ -341,8 +341,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     }
 
     /// <summary>
-    /// Returns null if the node refuses to confirm. The uploader then retries over HTTP, which stores any pending slivers or reports why
-    /// the node refused.
+    /// Returns the node's unsigned confirmation, or null if the node refuses. After a refusal, the uploader retries over HTTP. That request
+    /// makes the node store any pending slivers, or report why it refused.
     /// </summary>
     private async Task<NodeConfirmation?> ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence)
     {

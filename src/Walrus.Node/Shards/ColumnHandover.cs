@@ -16,7 +16,8 @@ internal sealed class ColumnHandover
     public FormerShard[] Unconfirmed => [.. _shards.Values.Where(static shard => !shard.IsConfirmed)];
 
     /// <summary>
-    /// Whether the node entered this epoch with a full disk, and can free space by deleting the shards that it has just lost.
+    /// Whether the node must hand over newly lost shards in this epoch instead of the next. This happens if its disk was full when the
+    /// epoch began, because deleting those shards frees space.
     /// </summary>
     public bool IsUrgent { get; private set; }
 

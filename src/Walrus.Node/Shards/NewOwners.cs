@@ -8,8 +8,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Asks the new owners of a node's former shards whether they have received them. The ledger cannot tell, because an owner with a full disk
-/// attests even without its new shards (control plane 5.4).
+/// Asks the new owners of a node's former shards whether those shards have arrived. The ledger does not show this, because an owner with a
+/// full disk attests even if it has not received its new shards (control plane 5.4).
 /// </summary>
 internal sealed partial class NewOwners(
     LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, ILogger<NewOwners> logger)
@@ -19,8 +19,8 @@ internal sealed partial class NewOwners(
     /// <summary>Returns the shards that their owners report as ready.</summary>
     public async Task<ShardIndex[]> ListArrivedAsync(IEnumerable<ShardIndex> shards)
     {
-        // Skip the check among independent operators, whose nodes attest only when they have all their shards. A dishonest operator could
-        // also use it to keep other nodes from deleting old shards.
+        // Skip this check if the network has independent operators, because their nodes attest only after receiving all their shards. Also,
+        // a dishonest operator could give false answers to stop other nodes from deleting their old shards.
         if (replica.OrdersByCommittee)
             return [.. shards];
         CommitteeSnapshot committee = committees.Current;

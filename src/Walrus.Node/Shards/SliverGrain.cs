@@ -67,7 +67,8 @@ internal sealed class SliverGrain(
         return Task.CompletedTask;
     }
 
-    // These calls can arrive out of order, so they all do the same thing: check the store and the ledger to see if the blob is missing.
+    // Calls to MarkMissingAsync, MarkHeldAsync and ForgetAsync can arrive out of order. All three therefore do the same thing: they check
+    // the store and the ledger to see if the blob is missing.
     public Task MarkHeldAsync(BlobId blob) => MarkMissingAsync(blob);
 
     public Task ForgetAsync(BlobId blob) => MarkMissingAsync(blob);

@@ -41,14 +41,14 @@ internal static class AccessRules
         if (KeyPolicy.Of(request.Caller) is not { } policy)
             return null;
 
-        // Two cases skip the policy. ListBuckets is filtered later, in SelectVisible. A private ACL is ignored as in MinIO, because many
-        // clients send one with every upload.
+        // Two kinds of request skip the policy. ListBuckets skips it because SelectVisible filters the result later. Setting a private ACL
+        // skips it, as in MinIO, because many clients send that ACL with every upload.
         if (request is { Action: S3Action.ListAllMyBuckets, MinioAction: null }
             or { Action: S3Action.PutObjectAcl, Purpose: Purpose.GrantsNothing })
             return null;
 
-        // These requests are allowed unless the policy denies them. As in MinIO, an upload may set tags. A listener may subscribe to all
-        // buckets (ListAllMyBuckets), because each bucket is checked later.
+        // The following requests need no explicit Allow, but the policy can still deny them. As in MinIO, an upload may set tags. An event
+        // listener may subscribe to all buckets (the ListAllMyBuckets action), because its access to each bucket is checked later.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
             or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };
         Effect? effect = policy.Evaluate(request);

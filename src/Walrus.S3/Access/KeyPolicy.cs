@@ -37,7 +37,9 @@ internal sealed class KeyPolicy
     {
         public bool HasPrincipal { get; init; }
 
-        /// <summary>The actions that the statement applies to, including those that it implies under MinIO's rules.</summary>
+        /// <summary>
+        /// The actions that the statement applies to. Under MinIO's rules, one action can imply another, so implied actions are included.
+        /// </summary>
         public HashSet<S3Action> Covered { get; } =
         [
             .. from action in Enum.GetValues<S3Action>()
@@ -74,7 +76,8 @@ internal sealed class KeyPolicy
     /// <summary>Returns the effect for a request, or null if no statement applies. A denial takes precedence.</summary>
     public Effect? Evaluate(AccessRequest request)
     {
-        // As in MinIO, the user name in policy variables is the access key's id. The real user name is the same for most keys.
+        // As in MinIO, policy variables use the access key's id as the user name. Most keys belong to the same user, so the real user name
+        // would not tell them apart.
         string user = request.Caller.Key!.AccessKey, bucket = BucketPolicy.ArnPrefix + request.BucketName;
 
         // In MinIO, the resource "photos/*" also covers the bucket itself.
@@ -97,7 +100,10 @@ internal sealed class KeyPolicy
     /// <summary>Returns the maximum number of steps that <see cref="Evaluate"/> takes for a request.</summary>
     public long StepsFor(AccessRequest request) => (request.Action.ConcernsObject() ? 1 : 2) * _cost.StepsFor(request);
 
-    /// <summary>Returns the action that MinIO accepts in place of this one, or the action itself.</summary>
+    /// <summary>
+    /// Returns the action that MinIO lets a policy name in place of the given action. If there is no such substitute, returns the given
+    /// action.
+    /// </summary>
     private static S3Action StandInFor(S3Action action, bool grants) => action switch
     {
         S3Action.GetObject when grants => S3Action.GetObjectVersion,

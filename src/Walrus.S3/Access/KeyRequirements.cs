@@ -26,7 +26,8 @@ internal static class KeyRequirements
         if (order.SecretKey is { } secret && (secret.Length is < MinSecretLength or > MaxSecretLength || secret.Any(char.IsControl)))
             throw S3Exception.InvalidArgument($"A secret key must be one line of {MinSecretLength} to {MaxSecretLength} characters.");
 
-        // Reject an empty list, so that nobody accidentally creates a key that can access all buckets.
+        // Reject an empty list instead of treating it as "no restriction". Otherwise, a caller could accidentally create a key that can
+        // access all buckets.
         if (order.Buckets is { Length: 0 or > MaxBuckets })
             throw S3Exception.InvalidArgument($"A key's list of buckets must have 1 to {MaxBuckets} names.");
         foreach (string? bucket in order.Buckets ?? [])

@@ -8,8 +8,9 @@ internal static class AccessKeyTable
     public const string Columns = "k.name, k.owner, k.bucket, k.read_only, k.created, k.secret";
 
     /// <summary>
-    /// If a key uses a property introduced in release 1.4, its id is stored with this prefix in the column <c>name</c>. A valid id never
-    /// contains this character, so older releases cannot look up such a key. They still keep its row in their snapshots and backups.
+    /// Marks an access key that uses a property introduced in release 1.4. The column <c>name</c> stores this prefix before the key's id. A
+    /// valid id never contains this character, so older releases cannot look up such a key. Those releases still keep the key's row in
+    /// their snapshots and backups.
     /// </summary>
     public const char ExtendedPrefix = '/';
 

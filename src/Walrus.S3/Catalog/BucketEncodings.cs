@@ -28,8 +28,8 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
         await db.NumberAsync($"SELECT b.id FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE {IsCompact} LIMIT 1") != 0;
 
     /// <summary>
-    /// Throws if a bucket's settings changed while an object was being copied, and the new object can therefore no longer share the source
-    /// object's bytes.
+    /// Throws if a copied object can no longer share the source object's bytes. This can happen if a bucket's encoding or Object Lock
+    /// setting changed during the copy.
     /// </summary>
     public static async Task RequireSameAsync(SqlSession db, long source, long target)
     {
@@ -41,8 +41,8 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
         if (compact.Count == 1)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
 
-        // Locking the copy would move the shared bytes to a new blob. That would break backups of the source bucket, which expect no such
-        // move without Object Lock.
+        // Locking the new object would move the shared bytes to a new blob. The source bucket does not use Object Lock, so its backups do
+        // not expect that move and would break.
         if (compact.Contains((target, true)) && compact.Contains((source, false)))
             throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }

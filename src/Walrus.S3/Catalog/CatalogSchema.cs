@@ -2,23 +2,26 @@ namespace Walrus.S3.Catalog;
 
 /// <summary>The catalog's schema, which is the same in SQLite and PostgreSQL.</summary>
 /// <remarks>
-/// <para>The tables have one row for each:</para>
+/// <para>Each line names a table, and says what one of its rows represents.</para>
 /// <code>
-/// bucket, access_key   bucket; access key that is not in the configuration, with its sealed secret and any extended properties
+/// bucket               bucket
+/// access_key           access key that is not in the configuration, with its sealed secret and any extended properties
 /// bucket_setting       bucket with settings, as one JSON document
 /// object               key, with its headers and parts. A part is a list of ranges of extents.
 /// object_version       noncurrent version or delete marker
-/// version_lock         version in compliance mode, with its records and whether one is pending
-/// upload, part         multipart upload in progress; part that has arrived
+/// version_lock         version in compliance mode, with its lock records and whether one is pending
+/// upload               multipart upload in progress
+/// part                 part that has arrived
 /// extent               run of bytes, with its references, its sealed key, and either the bytes or their place in a blob
 /// blob                 blob object of the account, with its live bytes, its encoding and its merges
 /// change               change since the last snapshot, written by triggers
-/// state, migration     database; applied migration
+/// state                the whole database
+/// migration            applied migration
 /// </code>
 /// <para>
 /// The other tables are described by the classes that create them. Triggers maintain the counters in the <c>_usage</c> tables, so even the
 /// writes of older releases are counted. Snapshots and backups omit the counters, so a restore leaves them stale. The table
-/// <c>usage_stamp</c> is used to detect this.
+/// <c>usage_stamp</c> is used to detect stale counters.
 /// </para>
 /// </remarks>
 internal static class CatalogSchema

@@ -49,7 +49,7 @@ internal static class DeletableBlobs
 
     /// <summary>
     /// Finds unreferenced blobs in any bucket. A blob is normally returned only after the grace period, because an upload may still start
-    /// to use it. Blobs whose column <c>released</c> is set are returned immediately.
+    /// to use it. The grace period does not apply to blobs that are marked as <c>released</c>.
     /// </summary>
     public static Task<List<long>> FindReleasedBlobsAsync(this SqlSession db, TimeSpan grace, int limit) =>
         db.FindOutsideSnapshotAsync("(released = 1 OR touched <= $2)", limit, db.Now - grace);
@@ -76,8 +76,8 @@ internal static class DeletableBlobs
         db.Execute($"UPDATE blob SET state = {Deleting} WHERE id {db.InList}", blobs);
 
     /// <summary>
-    /// Corrects the rows of blobs that turned out to be needed. The blobs continue to be renewed, and are checked again after another grace
-    /// period.
+    /// Marks blobs as kept, and recounts their live bytes. These blobs were candidates for deletion, but are still needed. They continue to
+    /// be renewed, and are checked again after another grace period.
     /// </summary>
     public static void KeepNeeded(this SqlSession db, long[] blobs)
     {
@@ -89,7 +89,8 @@ internal static class DeletableBlobs
             """,
             blobs, db.Now);
 
-        // Detach the empty blobs from their bucket, so that snapshots ignore them. Otherwise every later check would cause a snapshot.
+        // Detach the empty blobs from their bucket, so that snapshots ignore them. These blobs are checked again after every grace period,
+        // and each check would otherwise cause a snapshot.
         db.Execute($"UPDATE blob SET bucket = {BlobTable.NoBucket} WHERE id {db.InList} AND live = 0", blobs);
     }
 

@@ -85,8 +85,8 @@ internal static class HoldTable
         db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
 
     /// <summary>
-    /// Puts blobs under the backup holds if the restored catalog might otherwise delete them. Skips the blobs of public buckets, because
-    /// backups contain copies of their files. Call <see cref="ApplyHolds"/> afterwards.
+    /// Protects the given blobs with backup holds if S3 might otherwise delete them after its catalog is restored. Skips the blobs of
+    /// public buckets, because backups contain copies of their files. Call <see cref="ApplyHolds"/> afterwards.
     /// </summary>
     public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
     {

@@ -3,8 +3,8 @@ using Walrus.Core.Files;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// A restore from the disks recovers the log of catalog changes, and writes it to this file. The server loads the file at its next start.
-/// The file is empty if no disk had a log.
+/// The file that holds the log of catalog changes after a restore from the disks. The restore writes the file, and the server loads it at
+/// the next start. The file is empty if no disk had a log.
 /// </summary>
 /// <param name="folder">S3's folder.</param>
 internal sealed class RecoveredNames(string folder)
@@ -19,7 +19,9 @@ internal sealed class RecoveredNames(string folder)
 
     public bool Exists => File.Exists(FileName);
 
-    /// <summary>Records that the loaded rows supersede every snapshot on the network.</summary>
+    /// <summary>
+    /// Records that the catalog has been loaded from a recovery copy. The catalog then takes precedence over every snapshot on the network.
+    /// </summary>
     public static void RecordLoaded(SqlSession db)
     {
         SnapshotState.RecordRestored(db);

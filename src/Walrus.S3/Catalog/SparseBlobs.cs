@@ -7,7 +7,8 @@ namespace Walrus.S3.Catalog;
 internal sealed record SparseBlob(long Id, long Bucket, long Live, BucketEncoding Encoding, bool IsHeld);
 
 /// <summary>
-/// Finds the blobs that maintenance rewrites. Some lists are in random order, so that unreadable blobs cannot block the other blobs.
+/// Finds blobs for maintenance to rewrite. Some queries return blobs in random order. Otherwise, the same unreadable blobs could always
+/// come first and block the others.
 /// </summary>
 internal static class SparseBlobs
 {
@@ -20,8 +21,9 @@ internal static class SparseBlobs
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
-    // Matches a held blob that may have had files deleted since the oldest backup. That backup still needs those files. Other held blobs
-    // must be rewritten, or successive holds would keep their unused space forever. A hold's number is its start time in seconds.
+    // Matches a blob that a backup hold protects, if files may have been deleted from the blob since the oldest active hold began. That
+    // hold's backup still needs those files. Other protected blobs must be rewritten, or one hold after another would keep their unused
+    // space occupied forever. A hold's number is its start time in seconds.
     private static readonly string HasHeldDeletions =
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 
@@ -45,7 +47,10 @@ internal static class SparseBlobs
             """,
         except, untouchedSince, limit);
 
-    /// <summary>Queries blobs. The callback receives an SQL expression for the column <c>compact</c>, which older schemas lack.</summary>
+    /// <summary>
+    /// Lists the blobs that match an SQL condition. Older schemas have no <c>compact</c> column, so <c>condition</c> receives the
+    /// expression to use for that column: either its name or 0.
+    /// </summary>
     private static async Task<List<SparseBlob>> ListAsync(this SqlSession db, Func<string, string> condition, params object?[] values)
     {
         string compact = await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion ? "compact" : "0";

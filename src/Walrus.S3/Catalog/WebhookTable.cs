@@ -81,14 +81,18 @@ internal static class WebhookTable
         db.Execute("UPDATE webhook_backlog SET lost = lost + waiting + set_aside, waiting = 0, set_aside = 0");
         db.Execute("UPDATE webhook_error SET is_current = 0");
 
-        // Events that were lost with the database cannot be counted, so every restore flags the webhooks in use as incomplete.
+        // If the database was lost, the events that it held cannot be counted. Every restore therefore records that each webhook in use may
+        // have missed events.
         List<Bucket> buckets = await db.ListBucketsAsync();
         IEnumerable<NotificationRule> rules = buckets.SelectMany(static bucket => bucket.Settings.Notifications ?? []);
         foreach (string target in rules.Select(static rule => rule.Target).Distinct())
             db.Execute("INSERT INTO webhook_error VALUES ($1, '', $2, 0) ON CONFLICT (target) DO NOTHING", RestoreMark + target, db.Now);
     }
 
-    /// <summary>Returns whether the rows of <see cref="ListWebhookErrorsAsync"/> record a restore for a webhook.</summary>
+    /// <summary>
+    /// Returns whether a webhook may have lost events because the database was restored. Pass the result of
+    /// <see cref="ListWebhookErrorsAsync"/> as <c>errors</c>.
+    /// </summary>
     public static bool RecordsRestore(List<WebhookError> errors, string target) =>
         errors.Exists(error => error.Target == RestoreMark + target);
 

@@ -67,8 +67,9 @@ internal sealed class BlobNetwork(
         uint lifetime = terms.LifetimeFor(blob.Plan.LockedEpoch);
         Epoch end = account.Epoch.Plus(lifetime);
 
-        // Reusing the reservation of a deleted blob gives the new blob the maximum lifetime. That is too long for a permanent blob, so
-        // reuse one only after the first attempt has found the network full.
+        // A new blob gets the maximum lifetime if it reuses a deleted blob's reservation. That is too long for a permanent blob, which
+        // cannot be deleted early. A permanent blob therefore reuses a reservation only on a retry, after an attempt has found the network
+        // full.
         bool usesSpare = blob.Plan.LockedEpoch is null || isRetry;
         StoreRequest request = new()
         {

@@ -9,8 +9,9 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Checks that a new blob fits, frees space if necessary, and stores the blob. Each subclass frees space in its own way: uploads move
-/// files, moves take a snapshot, and snapshots only delete blobs. This order prevents recursion.
+/// Checks that a new blob fits, frees space if necessary, and stores the blob. Each subclass frees space in its own way.
+/// <c>UploadWriter</c> moves files, <c>MoveWriter</c> takes a snapshot, and <c>CatalogSnapshots</c> only deletes blobs. Each one relies
+/// only on the subclasses after it in this list, which prevents recursion.
 /// </summary>
 internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, CompactStores compact)
 {

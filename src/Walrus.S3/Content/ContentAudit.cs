@@ -6,7 +6,7 @@ namespace Walrus.S3.Content;
 /// <summary>A problem with a blob. Unless the blob is lost, it can still be read.</summary>
 internal sealed record BlobTrouble(bool IsLost, string Reason);
 
-/// <summary>Checks whether the ledger and the nodes still have the blobs.</summary>
+/// <summary>Checks whether S3's blobs are still recorded on the ledger and stored on the nodes.</summary>
 internal sealed class ContentAudit(BlobAccount account, BlobNetwork network, LockTerms terms, SliverCensus census)
 {
     /// <summary>Checks a blob against the ledger and the nodes. Returns the problem, or null if there is none.</summary>

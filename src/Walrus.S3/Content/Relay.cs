@@ -42,8 +42,9 @@ internal sealed class Relay
                 bool startsEarly = latest is not null && ((mayOverlap && isCompact) || await latest.NearsEndAsync());
                 using Permit? permit = startsEarly ? TryTakePermit() : null;
 
-                // Load two compact blobs at a time, so that one is fetched while the other is decoded. The first blob loads alone, to
-                // arrive sooner. Fully encoded blobs overlap only briefly, because they would compete for memory.
+                // Load two compact blobs at a time, so that one is fetched while the other is decoded. The first blob loads alone, so that
+                // it arrives sooner. A blob with the full encoding overlaps with another blob only briefly, because the two would compete
+                // for memory.
                 mayOverlap = isCompact && latest is not null;
                 if (permit is null)
                     await before;

@@ -12,7 +12,7 @@ internal enum StorePurpose
 {
     Upload,
 
-    /// <summary>Stores the permanent blobs and the lock record of a version that is already locked.</summary>
+    /// <summary>Stores the permanent blobs and the lock record for an object version that Object Lock already protects.</summary>
     Lock,
 
     /// <summary>Moves small files from the database to the network.</summary>

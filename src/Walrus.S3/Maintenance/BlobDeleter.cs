@@ -38,15 +38,16 @@ internal sealed class BlobDeleter(
     }
 
     /// <summary>
-    /// Deletes unreferenced blobs in all buckets, unless the last snapshot needs those blobs. A blob is normally deleted only after the
-    /// grace period, because an upload may still start to use it. Blobs whose column <c>released</c> is set are deleted immediately.
+    /// Deletes a batch of unreferenced blobs from any bucket, except those that the last snapshot needs. A blob is normally kept for the
+    /// grace period, because an upload may still start to use it. The grace period does not apply to blobs that are marked as
+    /// <c>released</c>.
     /// </summary>
     public Task<int> DeleteReleasedAsync(CancellationToken cancellationToken) =>
         DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
 
     /// <summary>
-    /// Deletes the blobs of deleted objects, even if the last snapshot refers to them. This is the last resort when a new snapshot does not
-    /// fit. It requires the schema of release 1.3, which records why a blob became unused.
+    /// Deletes the blobs of deleted objects, even if the last snapshot refers to them. This is the last resort when there is no space for a
+    /// new snapshot. Does nothing unless the catalog has the schema of release 1.3, which records why a blob became unused.
     /// </summary>
     public async Task<int> GiveUpDeletedObjectsAsync(CancellationToken cancellationToken) =>
         catalog.IsUpgraded ? await DeleteAsync(static db => db.FindBlobsOfDeletedFilesAsync(BlobsPerBatch), cancellationToken) : 0;
@@ -74,7 +75,8 @@ internal sealed class BlobDeleter(
             cancellationToken);
         return dead.Length + kept;
 
-        // Burning removes only the blob object. The ledger keeps a permanent blob until its end epoch, so this cannot break an S3 lock.
+        // BurnBlob cannot break an S3 object lock, because it removes only the blob object. A permanent blob still stays stored until its
+        // end epoch.
         Command Remove(BlobObject blob) => blob.Deletable && blob.End > account.Epoch ? new DeleteBlob(blob.Id) : new BurnBlob(blob.Id);
     }
 

@@ -18,10 +18,13 @@ internal sealed class BlobReuse(
 {
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
 
-    // One run per process is enough, because a restore requires all servers to be stopped.
+    // The catalog can be restored only while all servers are stopped, so each process needs to do this work only once.
     private volatile bool _isDone;
 
-    /// <summary>Does nothing unless the catalog was just restored. Call this before packing files or deleting a blob.</summary>
+    /// <summary>
+    /// Points files back to their original blobs if the catalog was just restored. Otherwise does nothing. Call this before packing files
+    /// or deleting a blob.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (_isDone)
@@ -39,8 +42,8 @@ internal sealed class BlobReuse(
     }
 
     /// <summary>
-    /// Lists the files that can still be read from their former blob, and therefore need no copy in the database. A restored ledger may
-    /// list a blob that the nodes have erased, so the nodes are checked too.
+    /// Lists the files that were stored in the given blob and can still be read from it. These files need no copy in the database. Checks
+    /// the nodes as well as the ledger, because a restored ledger may list a blob that the nodes have erased.
     /// </summary>
     private async Task<long[]> ListIntactAsync(ObjectId blob, SliverCensus census, CancellationToken cancellationToken)
     {
@@ -61,8 +64,8 @@ internal sealed class BlobReuse(
         }
         catch (SpoolFullException)
         {
-            // There is no space for temporary files. Waiting for it would block deletions, which may be the only way to free space.
-            // Therefore leave the files in the database.
+            // There is no temporary space to check the blob, so leave the restored files in the database. Waiting for space would block
+            // deletions, which may be the only way to free any.
             return false;
         }
     }

@@ -33,8 +33,8 @@ internal sealed class CatalogSnapshots(
     private const int MaxIncrements = 96;
 
     /// <summary>
-    /// The number of row ids to skip after loading a snapshot. These ids stay free for newer locked versions, which are recovered with
-    /// their original ids.
+    /// The number of row ids to skip after loading a snapshot. Locked object versions that were created after the snapshot are recovered
+    /// with their original ids, so those ids must stay free.
     /// </summary>
     public const long IdsSinceSnapshot = 1L << 32;
 
@@ -42,7 +42,8 @@ internal sealed class CatalogSnapshots(
         + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "
         + "'walrus s3 restore --discard-snapshot' to give up the objects and start with empty buckets.";
 
-    // The message gives no amount. /health already reports how much space an upload needs, and that figure includes a snapshot.
+    // This message does not say how much space is missing. /health already reports how much space an upload needs, and that figure includes
+    // the space for a snapshot.
     private const string NoRoom = "A snapshot of the S3 database does not fit.";
 
     // Half the grace period, so that a snapshot records a blob's release before the blob is due to be deleted.
@@ -174,7 +175,8 @@ internal sealed class CatalogSnapshots(
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        // Merging small reservations also frees space, because only a limited number of reservations are counted as free.
+        // Only the first page of the account's reservations counts as free space. Merging small reservations brings others onto that page,
+        // so it also frees space.
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 
@@ -352,15 +354,17 @@ internal sealed class CatalogSnapshots(
 
     private Scope ChooseScope()
     {
-        // For a small catalog, a full snapshot is about as large as an incremental one, and it allows the old chain to be deleted.
-        // Therefore prefer a full snapshot if the catalog is small and space is limited.
+        // Prefer a full snapshot if the catalog is small and space is limited. For a small catalog, a full snapshot is about as large as an
+        // incremental one. A full snapshot also allows the earlier snapshots to be deleted.
         Demand full = Budget.FullSnapshot;
         if (full.Bytes < 2 * sizes.SnapshotRoom && !Budget.IsPlentiful)
             return Scope.Full;
         return Budget.Fits(full) ? Scope.Any : Scope.Incremental;
     }
 
-    /// <summary>Writes the snapshot that is due. If that does not fit, it writes the smallest possible one instead.</summary>
+    /// <summary>
+    /// Writes the snapshot that is due. If there is not enough space to store it, writes the smallest snapshot that the scope allows.
+    /// </summary>
     private async Task<(SnapshotState, SnapshotLabel)> WriteWhatFitsAsync(FileStream file, Scope scope, CancellationToken cancellationToken)
     {
         (SnapshotState State, SnapshotLabel) written = await WriteAsync(scope == Scope.Any ? ChooseScope() : scope);
@@ -474,7 +478,8 @@ internal sealed class CatalogSnapshots(
             throw;
         }
 
-        // Keep the uploaded blobs even if this call fails, because its transaction may still succeed and complete the snapshot.
+        // Do not abandon the uploaded blobs if this call fails. The call's transaction may still succeed later, which completes the
+        // snapshot.
         return await index.AddAsync(parts[^1].Location.Object, label, cancellationToken);
     }
 

@@ -17,7 +17,10 @@ internal sealed partial class HoldRecovery(
 {
     private const int PageSize = 200;
 
-    /// <summary>Does nothing unless the catalog was just restored. Call this before deleting a blob or taking a snapshot.</summary>
+    /// <summary>
+    /// Recovers the holds of newer backups if the catalog was just restored, and otherwise does nothing. Call this before deleting a blob
+    /// or taking a snapshot.
+    /// </summary>
     public async Task RecoverAsync(CancellationToken cancellationToken)
     {
         if (!(await catalog.QueryAsync(SnapshotState.ReadAsync)).IsRestored)
@@ -28,7 +31,8 @@ internal sealed partial class HoldRecovery(
     }
 
     /// <summary>
-    /// Reads a snapshot to recover the holds of newer backups. If the database was lost, only snapshots record those holds.
+    /// Recovers backup holds that are newer than the restored catalog. They are read from a snapshot, because nothing else records them if
+    /// the database was lost.
     /// </summary>
     private async Task MergeFromSnapshotAsync(CancellationToken cancellationToken)
     {
@@ -60,7 +64,8 @@ internal sealed partial class HoldRecovery(
     }
 
     /// <summary>
-    /// Extends the recovered holds to the blobs that the restored catalog would delete. A newer backup may still need those blobs.
+    /// After the catalog is restored, S3 might delete blobs that a newer backup still needs. This method adds the blobs that are at risk to
+    /// the holds of the newer backups.
     /// </summary>
     private async Task WidenAsync(long firstHold, CancellationToken cancellationToken)
     {

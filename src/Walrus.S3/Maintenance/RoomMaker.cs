@@ -16,12 +16,13 @@ internal sealed partial class RoomMaker(
     private volatile Task<bool>? _step;
 
     /// <summary>
-    /// Runs the first step that makes progress, and returns false if no step does. Concurrent uploads share a step. A client cannot cancel
-    /// the step, because an unfinished rewrite would occupy the space that is set aside for rewrites.
+    /// Tries the maintenance steps in order until one makes progress. Returns false if none does. Concurrent uploads wait for the same
+    /// step. A client cannot cancel a step, because an unfinished rewrite would occupy the space that is set aside for rewrites.
     /// </summary>
     public async Task<bool> StepAsync()
     {
-        // A step that is already running may have started before the client deleted objects. If it frees nothing, run a new step.
+        // If a step is already running, wait for it. If that step frees nothing, run a new one, because the client may have deleted objects
+        // after the earlier step started.
         if (_step is { IsCompleted: false } earlier && await earlier)
             return true;
 

@@ -16,7 +16,10 @@ internal sealed record EventFilter(string[] Types, string Prefix, string Suffix)
 
     public bool MatchesKey(string key) => HasPrefix(key) && HasSuffix(key);
 
-    /// <summary>Like <see cref="MatchesKey"/>, but also accepts a prefix or suffix that is URL-encoded, as Amazon S3 demands.</summary>
+    /// <summary>
+    /// Works like <see cref="MatchesKey"/>, but also tries the prefix and suffix after URL-decoding them. Amazon S3 requires them to be
+    /// URL-encoded in notification rules.
+    /// </summary>
     public bool MatchesKeyInRule(string key) =>
         (HasPrefix(key) || key.StartsWith(WebUtility.UrlDecode(Prefix), StringComparison.Ordinal))
         && (HasSuffix(key) || key.EndsWith(WebUtility.UrlDecode(Suffix), StringComparison.Ordinal));

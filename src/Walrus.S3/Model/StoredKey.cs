@@ -5,8 +5,8 @@ namespace Walrus.S3.Model;
 internal sealed record StoredKey(string Id, string User, string? Bucket, bool ReadOnly, DateTimeOffset Created, byte[] Sealed)
 {
     /// <summary>
-    /// Whether the key has a property that release 1.4 introduced. If so, <see cref="Sealed"/> contains all of its properties along with
-    /// the secret, and <see cref="Bucket"/> is only the first of its buckets.
+    /// Whether the access key has a property that release 1.4 introduced. If so, <see cref="Sealed"/> contains the secret and all of the
+    /// key's properties, and <see cref="Bucket"/> names only the key's first bucket.
     /// </summary>
     public bool IsExtended { get; init; }
 }

@@ -70,7 +70,10 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
 
     private long TickOf(long timestamp) => time.GetElapsedTime(0, timestamp).Ticks / TickTime.Ticks;
 
-    /// <summary>Returns whether the page is the first one read in the current tick. Also renews the subscription when it is due.</summary>
+    /// <summary>
+    /// Returns true if this page was read in a later tick than this listener's previous pages. A tick is an interval of <c>TickTime</c>.
+    /// Also renews the subscription if a renewal is due.
+    /// </summary>
     private async ValueTask<bool> TryStartTickAsync(FeedPage page, CancellationToken cancellationToken)
     {
         long tick = TickOf(page.ReadAt);

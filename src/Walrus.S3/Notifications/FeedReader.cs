@@ -5,8 +5,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// A page of consecutive events, shared by all listeners of a process. Buckets and access keys are looked up after the page was read, and
-/// are cached with it. A revoked permission therefore applies to all later events.
+/// A page of consecutive events, shared by all listeners of a process. Each page has its own cache of buckets and access keys, which is
+/// filled only after the events have been read. A listener that loses a permission therefore receives no events that happen afterwards.
 /// </summary>
 internal sealed class FeedPage(CatalogDatabase catalog)
 {

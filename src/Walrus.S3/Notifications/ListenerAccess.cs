@@ -13,7 +13,7 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
 {
     private Caller Caller => subscription.Question.Caller;
 
-    // Listening takes no delimiter or max-keys parameter, so policy conditions treat both parameters as absent.
+    // A request to listen for events has no delimiter or max-keys parameter, so policy conditions treat both parameters as absent.
     private AccessContext Context =>
         subscription.Question.Context.With("s3:prefix", null).With("s3:delimiter", null).With("s3:max-keys", null) with
         {
@@ -49,8 +49,8 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
     }
 
     /// <summary>
-    /// Removes the details of an event that the access key may not see. Seeing the metadata requires permission to read the object. Only
-    /// the root key and the bucket owner's keys see the writer's name and address.
+    /// Returns the event without the details that the access key may not see. Seeing the metadata requires permission to read the object.
+    /// Only the root key and the bucket owner's keys see the writer's name and address.
     /// </summary>
     public async ValueTask<ObjectEvent> RedactAsync(ObjectEvent change, Bucket bucket)
     {

@@ -1,14 +1,15 @@
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// Adapts the number of concurrent requests to a webhook's speed. A slow server queues requests, and processes them even after they have
-/// timed out. After a timeout, the limit therefore drops to one, so that the queue can drain. Fast responses raise it again.
+/// Limits the number of concurrent requests, based on how fast a webhook responds. A slow server queues requests, and processes them even
+/// after they have timed out. After a timeout, the limit therefore drops to one, so that the queue can drain. Fast responses raise the
+/// limit again.
 /// </summary>
 internal sealed class RequestLimit(TimeSpan timeout)
 {
     public const int Max = 8;
 
-    // After this many successes, a higher limit is tried even if responses are slow, because the target may have many workers.
+    // After this many successes, try a higher limit even if responses are slow. A slow target may still handle many requests in parallel.
     private const int SuccessesPerTrial = 16;
 
     private int _successes;

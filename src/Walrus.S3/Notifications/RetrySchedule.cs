@@ -67,7 +67,8 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
         Failure last = _failures.GetValueOrDefault(sequence) ?? new(Attempts: 0, Rejections: 0, _accepted, RetriesAt: default, false);
         if (!isTargetWorking && !attempt.RejectsEvent)
         {
-            // Pause new events only on an event's first failure. If the same event fails again, the fault may be specific to that event.
+            // Pause all retries. If this is the event's first failure and it looks like an outage, pause new events too. A repeated failure
+            // does not pause new events, because the fault may be specific to this event.
             _ofRetries = Extend(_ofRetries, attempt);
             _ofTarget = attempt.IsOutage && last.Attempts == 0 ? Extend(_ofTarget, attempt) : _ofTarget;
         }
@@ -87,8 +88,8 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     }
 
     /// <summary>
-    /// Starts the next, longer pause. Failures during a pause do not extend it, so that concurrent failures count once. Timeouts do extend
-    /// it, because the target may still be busy.
+    /// Starts the next, longer pause after a failed attempt. If a pause is already running, it stays unchanged, so that concurrent failures
+    /// count only once. The exception is a timeout, which always starts a new pause because the target may still be busy.
     /// </summary>
     private Backoff Extend(Backoff last, Attempt attempt) => last.EndsAt > Now && !attempt.IsTimeout
         ? last

@@ -30,8 +30,8 @@ internal sealed class WebhookGrain(
     // Only the oldest events are in memory, however long the backlog is.
     private const int WindowSize = 1000;
 
-    // The approximate time limit of a grain call. Short calls pick up new events sooner, and resend fewer after a crash. Open HTTP requests
-    // continue after the call returns.
+    // The approximate time limit of a grain call. With a short limit, new events are picked up sooner, and fewer events are resent after a
+    // crash. Unfinished HTTP requests continue after the call returns.
     private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(2);
 
     private readonly WebhookSender _sender = new(setup.Settings.Notifications, clock.Underlying);
@@ -51,8 +51,8 @@ internal sealed class WebhookGrain(
         }
         catch
         {
-            // If this silo has lost contact with the ledger, move to another one. Do so only after a failure, because moving resets the
-            // backoff.
+            // If this silo has lost contact with the ledger, move the grain to another silo. Do so only after a failed delivery, because
+            // moving the grain resets its retry delays.
             this.MoveIfCutOff(replica);
             throw;
         }

@@ -31,7 +31,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     // Retries after a timeout have their own limit, so that an event that always times out does not slow down new events.
     private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
 
-    // The last event that timed out for the first time. Its neighbors are sent last for a while, because they may time out too.
+    // Records the most recent event that timed out, not counting repeats. Events with nearby sequence numbers may time out too, so they get
+    // a lower priority for a while.
     private (long Sequence, TimeSpan Until) _avoided;
 
     // The earliest time at which a retry may be sent ahead of new events.
@@ -41,13 +42,16 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     /// <param name="IsRepeat">Whether this request retries an event whose last request timed out.</param>
     private sealed record Request(StoredEvent Stored, Task<Attempt> Response, TimeSpan Started, int Load, bool IsRepeat)
     {
-        /// <summary>Whether this is a repeat that uses a request slot that no new event needed.</summary>
+        /// <summary>
+        /// Whether this request is a retry after a timeout, and was sent in a spare slot. A slot is spare if no new event needs it.
+        /// </summary>
         public bool UsesSpareRoom { get; init; }
 
         public int LaterSuccesses { get; set; }
 
         /// <summary>
-        /// Whether later requests have succeeded first. If so, this event is probably slow to process, and the target is not overloaded.
+        /// Whether requests that were sent later have succeeded before this one. If so, the webhook is probably not overloaded, but is only
+        /// slow to process this event.
         /// </summary>
         public bool IsOvertaken { get; set; }
 
@@ -60,8 +64,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. Repeats in spare slots are not counted, because they are likely to time out again and would
-    /// block new events.
+    /// Whether a new event can be sent now. A retry of a timed-out event does not count toward the adaptive request limit if it took a slot
+    /// that no new event needed. Such a retry is likely to time out again, so counting it would block new events.
     /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
 
@@ -153,8 +157,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     private static (string Bucket, string Key) KeyOf(StoredEvent stored) => (stored.Event.Bucket, stored.Event.Key);
 
     /// <summary>
-    /// Returns a retry that has waited too long, or null. New events normally go first, so a steady flow of them could otherwise delay a
-    /// retry forever.
+    /// Returns an event whose retry is long overdue, or null. New events are normally sent before retries. Without this check, a steady
+    /// flow of new events could delay a retry forever.
     /// </summary>
     private StoredEvent? FindStarvedRetry(StoredEvent[] due) => Now >= _nextRetryTurn && Retries.IsAccepting
         ? due.Where(stored => Retries.TimeOverdue(stored.Sequence) > MaxDeferral).MaxBy(stored => Retries.TimeOverdue(stored.Sequence))
@@ -172,8 +176,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
-        // A busy target may answer in any order, so one later response proves little. Mark an earlier request as overtaken only if this
-        // response was fast, or if many others have also succeeded first.
+        // A busy target may answer in any order, so one response that arrives out of order proves little. Mark an earlier request as
+        // overtaken only if the current request succeeded quickly, or if many later requests have already succeeded.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

@@ -12,9 +12,9 @@ namespace Walrus.S3.Recovery;
 /// <summary>The length and checksum of a <see cref="NameLog"/> after its last complete write.</summary>
 internal sealed record NameLogEnd(string Log, long Length, uint Checksum);
 
-/// <summary>Describes the steps of a log.</summary>
+/// <summary>Describes the batches of changes, called steps, in a <c>NameLog</c>.</summary>
 /// <param name="Base">The snapshot that the steps build on, or null if the first step has all rows.</param>
-/// <param name="LastSnapshot">The number of the newest snapshot that the steps cover. They cover all earlier snapshots too.</param>
+/// <param name="LastSnapshot">The number of the newest snapshot whose changes are all included in the steps or their base.</param>
 internal sealed record NameLogSummary(ObjectId? Base, long LastSnapshot);
 
 /// <summary>
@@ -35,7 +35,10 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
 
     public NameLogEnd End { get; private set; } = new(RandomNumberGenerator.GetHexString(16, lowercase: true), Length: 0, Checksum: 0);
 
-    /// <summary>Decrypts a copy of a log, and writes its steps as a chain of snapshots. Returns null if the log is empty.</summary>
+    /// <summary>
+    /// Decrypts a copy of a log, and writes the logged catalog changes to <c>steps</c> as a chain of snapshots. Returns null if the log is
+    /// empty.
+    /// </summary>
     /// <exception cref="InvalidDataException">The log is damaged, or was encrypted with another key.</exception>
     public static NameLogSummary? Unseal(Stream log, MasterKey key, Stream steps)
     {
@@ -66,7 +69,10 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
         End = end;
     }
 
-    /// <summary>Reads encrypted bytes of completed steps, and returns the number of bytes read. This method is thread-safe.</summary>
+    /// <summary>
+    /// Reads bytes from the log without decrypting them, and returns the number of bytes read. Use it only for data that has been
+    /// completely appended. This method is thread-safe.
+    /// </summary>
     public int Read(long offset, Span<byte> buffer) => RandomAccess.Read(_file.SafeFileHandle, buffer, offset);
 
     /// <summary>Adds a reference to the log. The file stays open until every reference has been disposed.</summary>

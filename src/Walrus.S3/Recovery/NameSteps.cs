@@ -59,7 +59,8 @@ internal sealed class NameSteps(
 
         db.AllowLongStatements();
         long lastSnapshot = Math.Max(newest, state.Number);
-        // Start a new log after any failure of a remote database, because a failover may have replaced the database.
+        // Changing this value starts a new log. It includes the failure count of a remote database, because any failure may have been a
+        // failover to another database.
         Numbering numbering = new(state.Head, await db.ReadLoadStampAsync(engine), engine.IsRemote ? catalog.Failures : 0);
         if (numbering != _numbering)
             await StartLogAsync(db, folder, state.Head, lastSnapshot, cancellationToken);
@@ -81,8 +82,8 @@ internal sealed class NameSteps(
     }
 
     /// <summary>
-    /// Starts a new log. It normally builds on the catalog's last snapshot. If the network lacks that snapshot, the log starts with all
-    /// rows.
+    /// Starts a new log. Normally the log holds only the changes since the catalog's last snapshot. If that snapshot is not stored on the
+    /// network, the log starts with a copy of the whole catalog.
     /// </summary>
     private async Task StartLogAsync(SqlSession db, string folder, ObjectId? head, long lastSnapshot, CancellationToken cancellationToken)
     {

@@ -214,8 +214,8 @@ internal sealed class Publication
     }
 
     /// <summary>
-    /// Returns the earlier version's packs that are still usable and have the right encoding. If the options specify no encoding, first
-    /// adopts the earlier version's encoding.
+    /// Returns the packs that can be reused from the earlier version. A pack must still be usable and have the right encoding. If the
+    /// options specify no encoding, this method first sets <c>Encoding</c> to match the earlier version.
     /// </summary>
     private async Task<HashSet<BlobId>> SelectPacksAsync(ManifestRoot earlier, CancellationToken cancellationToken)
     {
@@ -329,8 +329,8 @@ internal sealed class Publication
         if (IsUsable() && IsReadable(holding))
             return id;
 
-        // The idempotency key is derived from the content, so that repeating an upload costs nothing. That includes uploading data that the
-        // nodes have lost. If the existing blob object is unsuitable, a suffix forces the gateway to create a new one.
+        // The idempotency key is derived from the content, so a repeated upload costs nothing, even if the nodes have lost the data. If the
+        // existing blob object is unsuitable, add a suffix to the key. This forces the gateway to create a new blob object.
         string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {

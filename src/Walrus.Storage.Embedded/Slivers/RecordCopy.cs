@@ -17,8 +17,9 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     }
 
     /// <summary>
-    /// Reads an entry whose header is damaged. Returns null if more than one byte of the header is wrong. One wrong byte is safe to accept,
-    /// because any other damage would change several bytes of the header's checksums.
+    /// Reads an entry whose header is damaged. Recomputes the header from the key, location and payload, and returns null if the stored
+    /// header differs in more than one byte. One wrong byte is safe to accept, because a damaged payload would change several bytes of the
+    /// recomputed checksums.
     /// </summary>
     public static async ValueTask<RecordCopy?> SalvageAsync(LogSegment segment, EntryKey key, LogLocation location, uint seed)
     {

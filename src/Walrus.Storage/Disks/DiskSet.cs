@@ -153,8 +153,8 @@ internal sealed class DiskSet
             if (disk.IsReadOnly || !_inService.Any(other => other != disk && other is { IsLeaving: false, IsReadOnly: false }))
                 return;
 
-            // Record the loss of the unsynced slivers first. Once the disk is read-only, flushes succeed again, and the node could wrongly
-            // confirm those slivers.
+            // Record that the unsynced slivers are lost before making the disk read-only. Flushing a read-only disk reports success, so the
+            // node could otherwise confirm slivers that were never saved.
             RecordLoss();
             disk.StopWrites(reason);
         }

@@ -20,7 +20,9 @@ internal interface ILocalStore
     /// <summary>The number of segments in which a read has hit an I/O error, even if a retry then succeeded.</summary>
     int SegmentsWithErrors { get; }
 
-    /// <summary>Returns the blobs that were found to have a damaged entry since the last call, whichever read found the damage.</summary>
+    /// <summary>
+    /// Returns the blobs in which a damaged entry was found since the last call. This includes damage found by any kind of read.
+    /// </summary>
     BlobId[] TakeDamagedBlobs();
 
     /// <summary>Lists a blob's entries that are reported as missing after a failed read, but may still be intact.</summary>

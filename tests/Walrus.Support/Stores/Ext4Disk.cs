@@ -64,7 +64,7 @@ internal sealed class Ext4Disk : IAsyncDisposable
         await MountAsync();
     }
 
-    /// <summary>Makes every later call fail, as after a disk's death. Unsynced writes are lost.</summary>
+    /// <summary>Simulates a dead disk by making all later file operations fail. Unsynced writes are lost.</summary>
     public void Kill()
     {
         using SafeFileHandle file = File.OpenHandle(Path.Combine(Point, "any"), FileMode.Create, FileAccess.Write);

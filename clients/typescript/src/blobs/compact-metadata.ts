@@ -43,8 +43,8 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
     const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
-    // A dishonest gateway could append the Merkle tree's padding hash, which does not change the root. By also claiming one more shard, it
-    // could shift every row hash by one position.
+    // A dishonest gateway could append the Merkle tree's padding hash to the row hashes without changing the root. If the gateway also
+    // claimed one more shard, the first row hash would count as a column root. Every other row hash would then belong to the wrong row.
     demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
     return { size, symbolSize, rowSize, columnRoots, rowHashes };
@@ -56,7 +56,8 @@ export function matchesRow(metadata: CompactMetadata, index: number, bytes: Uint
 }
 
 /**
- * Returns whether the content matches the metadata. Nodes verify only columns, so this checks the column roots as well as the row hashes.
+ * Returns whether the content matches both the row hashes and the column roots in the metadata. Checking the rows is not enough, because
+ * the nodes verify only the columns.
  */
 export function matchesContent(metadata: CompactMetadata, content: Uint8Array): boolean {
   const { size, symbolSize, rowSize, columnRoots, rowHashes } = metadata;

@@ -119,7 +119,8 @@ export async function uploadChecked(
   const blobId = encoding === 'full' ? await network.computeBlobId(bytes, order.signal) : undefined;
   const receipt = await upload(inMemory(bytes));
   return afterPayment(async () => {
-    // Computing a compact blob's id would require erasure coding, so compare the content with the blob's verified metadata instead.
+    // This client does not compute a compact blob's id, because that requires erasure coding. Instead, it checks the uploaded bytes against
+    // the verified metadata of the blob that the receipt names.
     const isOwn = blobId ? receipt.blobId === blobId : (await network.findCompactBlob(receipt.blobId, order.signal))?.hasContent(bytes);
     if (isOwn) return receipt;
     const actual = blobId ? `the content is blob ${blobId}` : 'its metadata does not match the content';

@@ -15,15 +15,15 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         : $"walrus restore --from-disks --data {Quote(options.DataFolder!)}";
 
     /// <summary>
-    /// Reads where each recovery copy ends (its <c>CopyMark</c>). A copy that cannot be read now is compared later, before the server
-    /// writes to it.
+    /// Reads each recovery copy's <c>CopyMark</c>, which records where the copy ends. If a copy cannot be read now, the server compares it
+    /// with the ledger later, before writing to that copy.
     /// </summary>
     public static async Task<CopyComparison> ReadAsync(ServerOptions options, CancellationToken cancellationToken) =>
         new(options, options.Ledger is null ? await StoredCopy.FindAllAsync(options, static _ => { }, cancellationToken) : []);
 
     /// <summary>
-    /// Throws if a recovery copy exists, so that no new network is created in place of the old one. The ledger's folder may be empty merely
-    /// because a disk is not mounted, so recovery is never automatic.
+    /// Throws if a recovery copy exists. This prevents a server with an empty ledger from creating a new network in place of the old one.
+    /// The server never restores the copy automatically, because the ledger may only be on a disk that is not mounted.
     /// </summary>
     public void RequireNone(string place)
     {

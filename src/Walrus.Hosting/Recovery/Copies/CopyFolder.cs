@@ -67,8 +67,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Reads where the recovery copy ends, or returns null if there is no copy. Throws if the copy has blocks that the ledger lacks. If the
-    /// operator has discarded such a copy, moves it aside instead.
+    /// Reads where the recovery copy ends, or returns null if there is no copy. A copy with blocks that the ledger lacks normally causes an
+    /// exception. If the operator has discarded that copy, this method moves it aside and returns null instead.
     /// </summary>
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {
@@ -110,7 +110,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         if (!original.Bytes.Span.SequenceEqual(last.Bytes.Span))
             return false;
 
-        // The last record may be just a clock change, which says nothing about the history. Therefore compare the last block too.
+        // The last record may be just a clock change, which can be identical in two different journals. Therefore compare the last block
+        // too.
         return await JournalBlocks.FindLastAsync(copy, cancellationToken) is not { Header: var block }
             || (await JournalBlocks.FindAsync(source.Journal, block.Height, cancellationToken))?.Header == block;
     }

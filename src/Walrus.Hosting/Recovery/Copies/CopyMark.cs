@@ -13,7 +13,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Describes the S3 change log in a recovery copy: its end, the matching journal position, and the time when it was copied.
+/// Describes the S3 change log in a recovery copy. Records where the log ends, which position in the ledger's journal matches that end, and
+/// when the log was copied.
 /// </summary>
 internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
 {

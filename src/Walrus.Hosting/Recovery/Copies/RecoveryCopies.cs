@@ -132,7 +132,10 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         _turn.Dispose();
     }
 
-    /// <summary>Returns whether a change has reached enough recovery copies that the slivers it deletes may be erased.</summary>
+    /// <summary>
+    /// Returns whether the slivers that a ledger change deletes may be erased yet. Normally, the change must first reach every recovery
+    /// copy that is up to date.
+    /// </summary>
     private bool Allows(Func<LedgerPlace, bool> hasChange)
     {
         if (_holders is not { } holders)
@@ -140,7 +143,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         if (Array.FindAll(holders, static copy => copy.IsRecent) is [_, ..] recent)
             return recent.All(HasChange);
 
-        // No copy is up to date. Do not wait for one forever, because a full server must erase slivers to free space.
+        // No recovery copy is up to date. Do not wait forever for one to catch up, because a server whose disks are full must erase slivers
+        // to free space.
         return holders.Any(HasChange)
             || holders.All(static copy => copy.HasFailed)
             || _source.Time.GetElapsedTime(Volatile.Read(ref _recentAt)) > _source.Limits.Alarm;
@@ -184,7 +188,10 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         return [.. kept, .. candidates.Take(Wanted - kept.Count(static copy => !copy.IsStalled))];
     }
 
-    /// <summary>Takes the final recovery point. It includes even empty blocks, so that a restored ledger is not behind the nodes.</summary>
+    /// <summary>
+    /// Takes the final recovery point at shutdown. The point covers all blocks, including empty ones, so that a restored ledger is not
+    /// behind the storage nodes.
+    /// </summary>
     private async Task<RecoveryPoint?> TakeLastPointAsync(CancellationToken limit)
     {
         try

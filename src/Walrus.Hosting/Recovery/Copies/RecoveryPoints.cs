@@ -34,14 +34,15 @@ internal sealed class RecoveryPoints(
 
     private NameSteps Steps => services.GetRequiredService<NameSteps>();
 
-    // Whether there is an S3 catalog to copy. This is false if S3 has never been used, because reading the catalog would then create S3's
-    // database. It is also false in a cluster, which saves its catalog only in S3's snapshots.
+    // Whether there is an S3 catalog to copy. This is false if S3 has never been used, so that copying does not create S3's database as a
+    // side effect. It is also false in a cluster, which backs up its catalog only in S3's snapshots.
     private bool HasNames => parts.S3 is not null && !options.IsCluster
         && (services.GetRequiredService<ISqlEngine>().MayExist || services.GetRequiredService<BlobAccount>().WasUsed);
 
     /// <summary>
-    /// Captures the ledger and S3's catalog. Returns null if the catalog cannot be read, because an old catalog may refer to blobs that a
-    /// newer ledger has deleted. If the failure persists, captures only the ledger.
+    /// Captures the ledger and S3's catalog. Returns null if the catalog cannot be read. Capturing only the ledger would be risky, because
+    /// the previously captured catalog may refer to blobs that have since been deleted. However, if the failure persists, this method does
+    /// capture only the ledger.
     /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {

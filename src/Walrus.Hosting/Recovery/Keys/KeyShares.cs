@@ -44,7 +44,8 @@ internal sealed class KeyShares(
         _holders = Array.ConvertAll(disks.List(), disk => Array.Find(_holders, holder => holder.Disk == disk) ?? CreateHolder(disk));
         await Task.WhenAll(_holders.Select(static holder => holder.RefreshAsync())).WaitAsync(cancellationToken);
 
-        // If --keys-on-disks is omitted, continue as before. Forgetting the option must neither erase the shares nor create them.
+        // If --keys-on-disks is omitted, the feature stays on or off, as it was before. Forgetting the option must neither erase the key
+        // shares nor create them.
         bool? choice = RecallChoice();
         bool isOn = choice ?? (_current is not null || AllShares.Any());
         bool mayErase = isOn ? await RenewAsync(cancellationToken) : choice == false;
@@ -56,8 +57,8 @@ internal sealed class KeyShares(
     }
 
     /// <summary>
-    /// Returns the value of <c>--keys-on-disks</c>. The value false is remembered across restarts. Otherwise, reconnecting an old disk that
-    /// still has a share would turn the feature on again.
+    /// Returns the value of <c>--keys-on-disks</c>. If the option was set to false, that choice is remembered across restarts. This
+    /// prevents an old disk that still has a key share from turning the feature on again when it is reconnected.
     /// </summary>
     private bool? RecallChoice()
     {
@@ -72,7 +73,9 @@ internal sealed class KeyShares(
 
     private ShareHolder CreateHolder(RecoveryDisk disk) => new(disk, _network, limits, options.Hardware.HangTimeout, clock.Underlying);
 
-    /// <summary>Starts a new generation if one is due. Returns whether every working device has the current generation.</summary>
+    /// <summary>
+    /// Writes a new generation of key shares if one is needed. Returns true if every working device has a share of the current generation.
+    /// </summary>
     private async Task<bool> RenewAsync(CancellationToken cancellationToken)
     {
         IEnumerable<ShareHolder> usable = _holders.Where(static holder => holder is { IsSound: true, Disk.IsEligible: true });
@@ -95,8 +98,8 @@ internal sealed class KeyShares(
     }
 
     /// <summary>
-    /// Returns the key files, merged with the files that the disks already hold. The disks may have the only copy of a file that has
-    /// vanished from the keys folder.
+    /// Returns the files in the keys folder, merged with the older files from the key shares on the disks. If a file has vanished from the
+    /// folder, the shares may hold its only copy.
     /// </summary>
     private KeyFiles CollectFiles()
     {

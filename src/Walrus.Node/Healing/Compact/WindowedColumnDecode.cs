@@ -41,7 +41,7 @@ internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
 
     private int WindowLength => _rowsPerWindow * _geometry.RowLength;
 
-    // Reading by windows always verifies every row, so this class has no shortcut that skips verification.
+    // Always returns false. This method is a shortcut that skips verification, but this class verifies every row that it reads.
     public Task<bool> TryDecodeWantedAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work) =>
         Task.FromResult(false);
 

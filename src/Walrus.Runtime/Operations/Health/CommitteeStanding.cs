@@ -16,7 +16,8 @@ internal enum Exclusion
 }
 
 /// <summary>
-/// Describes whether a node keeps its shards, loses them or has none, with the reason and the remedy. The status and the dashboard use it.
+/// Describes whether a node keeps its shards, loses them or has none. It also gives the reason, and what the operator can do. The network
+/// status and the dashboard both show this information.
 /// </summary>
 /// <param name="Epoch">The current epoch.</param>
 internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
@@ -106,7 +107,8 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         : IsExpelled(machine, node.Id) ? Exclusion.Expelled
         : Exclusion.LowStake;
 
-    // Anyone can register a URL, and users paste this command into a shell. So replace a URL with special characters by a placeholder.
+    // Anyone can register a URL, and users paste this command into a shell. If the URL contains special characters, show a placeholder
+    // instead.
     private string FormatReturnCommand()
     {
         bool isPlain = Url.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '.' or '-' or '_');

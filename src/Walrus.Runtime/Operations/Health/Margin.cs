@@ -20,7 +20,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     public int Held => Members.Sum(static member => member.Held);
 
     /// <summary>
-    /// The number of shards available for storing a blob. It is limited by the nodes that vote, and by the nodes that accept uploads.
+    /// The number of shards available for storing a blob. This is the smaller of two counts: the shards of nodes that vote, and the shards
+    /// of nodes that accept uploads.
     /// </summary>
     public int Writable => Math.Min(CountShards(static member => member.Votes), CountShards(static member => member.AcceptsUploads));
 
@@ -72,8 +73,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     }
 
     /// <summary>
-    /// Returns true if the failure of one more group of nodes could make blobs unreadable. Under load, it is normal for many nodes to lack
-    /// a blob briefly. Pending repairs are therefore ignored, to avoid false alarms.
+    /// Returns true if the failure of one more group of nodes could make blobs unreadable. Pending repairs are ignored, because they would
+    /// cause false alarms. Under load, it is normal for a blob to be briefly missing from many nodes.
     /// </summary>
     private bool IsUsedUp(List<HashSet<string>> groups) =>
         Count(groups, ToRead, member => Layout.Rebuilding.Contains(member.Name) ? 0 : member.Held) <= 0
@@ -89,8 +90,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // Nodes report only a sample of their unreadable blobs. Assume that fully encoded blobs are intact only if none was reported and
-        // they still have redundancy.
+        // Nodes report only a sample of their unreadable blobs. Therefore assume that blobs with the full encoding are intact only if the
+        // sample has none of them and they can survive another failure.
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 

@@ -104,7 +104,7 @@ internal sealed record StepResult
 
     public (TimeSpan Delay, TimeProvider Clock)? Due { get; private init; }
 
-    /// <summary>The next step does not start before this task ends, even after a wake-up.</summary>
+    /// <summary>A task that must end before the job's next step starts. Waking the job does not shorten this wait.</summary>
     public Task Rest { get; init; } = Task.CompletedTask;
 
     /// <summary>Schedules the next step after a delay on the given clock. A wake-up starts the step sooner.</summary>

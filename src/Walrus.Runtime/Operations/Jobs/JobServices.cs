@@ -24,7 +24,10 @@ internal static class JobServices
         return services.AddSingleton<IHostedService>(static provider => provider.CreateRunner(provider.GetRequiredService<TJob>()));
     }
 
-    /// <summary>Creates a runner that reports to the process that owns these services. The caller starts and stops the runner.</summary>
+    /// <summary>
+    /// Creates a runner for a job. The runner reports the job's status and health to the registries in the given service provider. The
+    /// caller starts and stops the runner.
+    /// </summary>
     public static JobRunner CreateRunner<TJob>(this IServiceProvider services, TJob job) where TJob : class, IJob
     {
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;

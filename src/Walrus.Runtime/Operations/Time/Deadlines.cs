@@ -14,7 +14,10 @@ internal sealed record Deadlines(int Stretch)
     /// <summary>How long the upload of a compact blob waits to learn whether a node that failed earlier is back.</summary>
     public TimeSpan OutageProbe => TimeSpan.FromMilliseconds(250) * Stretch;
 
-    /// <summary>How long an upload and its blob's grain wait for each other's replicas to reach the same block.</summary>
+    /// <summary>
+    /// How long to wait for the local replica to reach a block that another process has already seen. This applies to calls between an
+    /// upload and its blob's grain.
+    /// </summary>
     public TimeSpan KnownBlock => TimeSpan.FromSeconds(2) * Stretch;
 
     /// <summary>How long a request waits for the replica to catch up with the journal.</summary>

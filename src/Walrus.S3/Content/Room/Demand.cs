@@ -9,7 +9,8 @@ internal sealed record Demand(long Bytes, long DiskBytes, StorePlan Plan)
 }
 
 /// <summary>
-/// The additional space that a write needs, in encoded bytes. The shortage is either of network capacity or of disk space.
+/// The additional space that a write needs, in encoded bytes. If <c>IsOnDisks</c> is true, the write needs more disk space. Otherwise it
+/// needs more network capacity.
 /// </summary>
 internal sealed record Shortage(long Bytes, bool IsOnDisks)
 {

@@ -10,8 +10,8 @@ namespace Walrus.S3.Content.Room;
 /// </summary>
 internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 {
-    // How long a move takes to show in the measured free space. Its bytes are subtracted until then, so that moves cannot overfill the
-    // disks.
+    // The time until the measured free space reflects a file that was moved. Until then, this class subtracts the moved bytes from the
+    // measurement, so that further moves cannot overfill the disks.
     private static readonly TimeSpan MeasurementDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();

@@ -19,7 +19,7 @@ internal sealed class StoreBudget(
 {
     public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
 
-    // Fractions of the capacity. A move that increases the used space must leave UploadShare free for uploads.
+    // These are fractions of the capacity. If moving files to new blobs increases the used space, UploadShare must remain free for uploads.
     private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
 
     // The approximate size of a small file's rows, in the database and in a snapshot.
@@ -44,8 +44,8 @@ internal sealed class StoreBudget(
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
     /// <summary>
-    /// The space that must be freed before uploads can resume, or null if enough of the reserve is left. A server has no reserve if an
-    /// earlier release filled it.
+    /// The space that must be freed before uploads can resume, or null if enough of the reserve is left. The reserve can be missing if the
+    /// server became full while running an older release.
     /// </summary>
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
@@ -68,7 +68,9 @@ internal sealed class StoreBudget(
     /// </summary>
     public bool MustPack => _backlog.Usage.PendingFiles > 0 && !HasRoomToWait(setup.Settings.InlineBytes);
 
-    /// <summary>Whether the small files that are not yet packed would take over half of the reserve if a snapshot copied them.</summary>
+    /// <summary>
+    /// Whether a snapshot would need more than half of the reserved capacity to copy the small files that are not yet packed.
+    /// </summary>
     public bool HasManyWaitingFiles => RoomForWaitingFiles > Reserve / 2;
 
     public bool CanSave => account.HasSpaceFor(RoomForNextSnapshot);
@@ -82,7 +84,7 @@ internal sealed class StoreBudget(
 
     private bool IsMeasured => !ReferenceEquals(_backlog, Backlog.None);
 
-    // The part of the reserve that is meant for changed rows.
+    // The part of the reserved space that is set aside for saving changed catalog rows in the next snapshot.
     private long RoomForChanges => Reserve / 8;
 
     private long RoomForWaitingFiles => sizes.SliverBytes(_backlog.Usage.PendingBytes, BucketEncoding.Full);
@@ -113,7 +115,8 @@ internal sealed class StoreBudget(
     /// </summary>
     public void RecordFullSnapshot(long length, long rows)
     {
-        // Use the snapshot as a sample only if rows make up most of it. It also contains column names and unpacked files.
+        // Besides rows, a snapshot contains column names and small files that are not yet packed. Update the estimate only if rows make up
+        // most of the snapshot.
         long rowBytes = length - _backlog.Usage.PendingBytes;
         if (rows >= 200 && rowBytes > length / 2)
             _bytesPerEntry = Backlog.RowsPerEntry * rowBytes / rows + 1;
@@ -147,7 +150,8 @@ internal sealed class StoreBudget(
         long needed = demand.Bytes + RoomToLeave(demand.Plan);
         if (!account.HasSpaceFor(needed))
         {
-            // Renewals can exceed the capacity, which makes this difference unreliable. If it is not positive, report the whole size.
+            // Renewals can take more space than the network's capacity, so the subtraction below is unreliable. If the result is not
+            // positive, report all the needed bytes as missing.
             long missing = needed - account.UnsoldBytes - account.SpareBytes;
             return new Shortage(missing > 0 ? missing : needed, IsOnDisks: false);
         }
@@ -264,7 +268,8 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>
-    /// Returns the capacity that must remain free after a write. A smaller amount gives the write a higher priority on a full network.
+    /// Returns the capacity that must remain free after a write. When the network is nearly full, the writes that must leave the least
+    /// space are refused last.
     /// </summary>
     private long RoomToLeave(StorePlan plan) => plan switch
     {

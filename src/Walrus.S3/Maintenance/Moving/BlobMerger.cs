@@ -57,8 +57,8 @@ internal sealed class BlobMerger(
     }
 
     /// <summary>
-    /// Merges small blobs before an upload takes the space that the merge needs. This happens only on a very small network, where a merge
-    /// does not fit in <c>StoreBudget.Reserve</c>.
+    /// Merges small blobs now if the upload would leave too little space to merge them later. This happens only on a very small network,
+    /// where a merge does not fit in <c>StoreBudget.Reserve</c>.
     /// </summary>
     public async Task MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
     {

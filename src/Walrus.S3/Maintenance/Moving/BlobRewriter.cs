@@ -36,7 +36,8 @@ internal sealed class BlobRewriter(
         if (due is [])
             return 0;
 
-        // Purge only one blob if space is short. With several blobs at once, the space could run out before any of them is empty.
+        // If space is short, purge only one blob. A blob's space can be freed only after all its files have moved out. With several blobs
+        // at once, the space could run out before any blob is empty.
         StorePlan plan = new(StorePurpose.Purge);
         List<SparseBlob> batch = budget.Fits(budget.DemandOfFiles(2 * due.Sum(static blob => blob.Live), plan)) ? due : due[..1];
         plan = plan with { Grows = batch.Exists(static blob => blob.IsHeld) };
@@ -88,7 +89,8 @@ internal sealed class BlobRewriter(
         SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
         if (!budget.Fits(DemandOf([smallest])) && budget.FindShortage(DemandOf([largest]).Plus(budget.FullSnapshot)) is { } shortage)
         {
-            // Add the size of two blobs. The blob at each end of the deleted range may also hold other objects, and would not be freed.
+            // The message advises deleting objects that were uploaded one after another. Their first and last blobs may also hold other
+            // objects, and would then not be freed. Add the size of two blobs to make up for that.
             string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, largest.Encoding) + 2 * largest.Live);
             return $"Deleted objects share blobs with others, and freeing them needs {shortage} over all nodes. Add that much, or delete "
                 + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();

@@ -19,12 +19,13 @@ internal sealed class ExtentMover(
     // Uploads wait for at most this many rows.
     private const int FilesPerWrite = 250;
 
-    // A quilt pads each file to whole columns, whereas a pack just concatenates the files. Packs are therefore preferred if space is short.
+    // A quilt pads each file to fill whole columns of the encoding. A pack is a blob that concatenates files without padding, so packs are
+    // preferred if space is short.
     private bool AvoidsQuilts => catalog.IsUpgraded && !budget.IsPlentiful;
 
     /// <summary>
-    /// Moves the remaining files out of blobs, and returns the number of files moved. Rewrites and merges use the plan's encoding. Purges
-    /// and conversions use the encoding of each file's bucket.
+    /// Moves the remaining files from the given blobs into new blobs, and returns the number of files moved. For a rewrite or a merge, the
+    /// new blobs use the plan's encoding. For a purge or a conversion, they use the encoding of each file's bucket.
     /// </summary>
     public async Task<int> EmptyAsync(long[] blobs, StorePlan plan, CancellationToken cancellationToken)
     {
@@ -105,7 +106,7 @@ internal sealed class ExtentMover(
         bool isMerge = plan.Purpose == StorePurpose.Merge;
         BucketEncoding encoding = isMerge || plan.Purpose == StorePurpose.Rewrite ? plan.Encoding : ChooseEncoding(encodings, files.Key);
 
-        // Files from a pack go into a pack again, because there may be too many of them for a quilt.
+        // Files that were in a pack are moved to another pack, because a quilt may not be able to hold that many files.
         bool wasPack = files.Any(static file => file.Location!.Offset is not null);
         return new StorePlan(plan.Purpose, encoding)
         {

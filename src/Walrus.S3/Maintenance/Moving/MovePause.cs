@@ -9,7 +9,7 @@ namespace Walrus.S3.Maintenance.Moving;
 /// </summary>
 internal sealed class MovePause(NetworkSurvey survey)
 {
-    /// <summary>A process pauses the moves by reporting this problem.</summary>
+    /// <summary>A process reports this problem if it may have started with the wrong disks. S3 then stops moving files.</summary>
     public static readonly Problem DisksReplaced = new("disks_replaced");
 
     /// <summary>

@@ -5,8 +5,8 @@ using Walrus.S3.Content.Room;
 namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>
-/// Stores the new blobs when files are moved. If the network is full, takes a snapshot, which allows the blobs of earlier moves to be
-/// deleted.
+/// Stores the new blobs when files are moved. If the network is full, this class frees space by deleting the blobs that earlier moves
+/// emptied. That may require a new snapshot, because the last snapshot can still refer to those blobs.
 /// </summary>
 internal sealed class MoveWriter(
     BlobNetwork network, StoreBudget budget, CompactStores compact, CatalogDatabase catalog, CatalogSnapshots snapshots,

@@ -51,7 +51,8 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
 
     public async Task DeleteAsync(S3Request request, string id)
     {
-        // Always try the catalog, because a stored key can have the same id as a configured one.
+        // Try to delete the key from the catalog even if the server's configuration has a key with this id. A stored key and a configured
+        // key can have the same id.
         if (!await catalog.WriteAsync(db => db.TryDeleteKeyAsync(id), request.Aborted))
             throw ExplainMissingRow(id);
         keys.Forget(id);

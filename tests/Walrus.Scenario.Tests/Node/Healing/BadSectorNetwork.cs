@@ -32,7 +32,10 @@ internal sealed class BadSectorNetwork : IAsyncDisposable
         return started;
     }
 
-    /// <summary>Makes the slivers of the only blob unreadable. Its metadata and later writes stay readable.</summary>
+    /// <summary>
+    /// Makes the slivers on the faulty node unreadable. Assumes that exactly one blob is stored. The blob's metadata stays readable, and so
+    /// does any data that is written later.
+    /// </summary>
     public void BreakSlivers() => _badUntil = _disk.Read(Segment).Length;
 
     public void MendSlivers() => _badUntil = 0;

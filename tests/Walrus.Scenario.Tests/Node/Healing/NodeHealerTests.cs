@@ -8,7 +8,8 @@ namespace Walrus.Node.Tests.Healing;
 
 public sealed class NodeHealerTests
 {
-    // This matters if a blob is certified during the first attempt, after the healer has already found it uncertified.
+    // A blob can become certified just after the healer has found it uncertified. The blob is then queued again while the first attempt is
+    // still running, and needs a second attempt.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -30,7 +30,8 @@ public sealed class EpochChallengeTests
         Assert.True(first.Applied);
         Assert.All(first.Members, static member => Assert.Empty(member.Unproven));
 
-        // Wait until the challenge pauses reads before wiping the node, so that it cannot recover its slivers from other nodes.
+        // The challenge pauses reads between nodes. Wipe the node during that pause, so that the node cannot recover its slivers from the
+        // others.
         ulong pauseMs = network.Ledger.Read(static machine => machine.ChallengeSchedule)!.PauseMs(0);
         await network.Clock.AdvanceAsync(DateTimeOffset.FromUnixTimeMilliseconds((long)pauseMs) - network.Clock.Read().Now, Test);
         await network.Nodes[3].Store.DropAllAsync(Test);

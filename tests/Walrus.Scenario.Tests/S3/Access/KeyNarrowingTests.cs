@@ -134,7 +134,8 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
     }
 
     /// <summary>
-    /// Returns a request body if the access check reads one. Other requests can have an empty body, because it is parsed after that check.
+    /// Returns a request body if the server reads the body to check access to this subresource. Otherwise returns an empty body, which is
+    /// enough because the server checks access before parsing the body.
     /// </summary>
     private static string BodyOf(string subresource) => subresource switch
     {

@@ -8,7 +8,8 @@ namespace Walrus.S3.Tests.Simulation;
 /// <summary>Calculates how much of each blob is still in use. Reads only the ledger and the objects' response headers.</summary>
 internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline)
 {
-    // The original size of each quilt's files. The size on the ledger cannot be used, because it includes padding.
+    // For each quilt, the total size of the files that it originally held. The quilt's size on the ledger cannot be used, because that size
+    // includes padding.
     private readonly Dictionary<string, long> _quiltBytes = [];
 
     /// <summary>
@@ -33,8 +34,8 @@ internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline
     public async Task<HashSet<string>> ListBlobIdsAsync() => [.. (await ListBlobsAsync()).Select(static blob => $"{blob.BlobId}")];
 
     /// <summary>
-    /// Locates the versions in one bucket, or in all buckets, and records the total size of each quilt's files. Deleted versions cannot be
-    /// located, so call this method before deleting any.
+    /// Finds the blob that stores each object version, in one bucket or in all buckets. Also records the total size of the files in each
+    /// quilt. Call this method before deleting versions, because deleted versions cannot be located.
     /// </summary>
     public async Task<IReadOnlyDictionary<ObjectVersion, Place>> LocateAsync(string? bucket = null)
     {

@@ -95,7 +95,9 @@ internal sealed class Clients(int seed, Site site, Requests requests, Timeline t
     private static IEnumerable<ObjectVersion> Removed(IEnumerable<Change> changes) =>
         changes.Select(static change => change.Removes).OfType<ObjectVersion>();
 
-    /// <summary>Sends changes until one fails. A server that is out of space may refuse changes, but must still accept deletions.</summary>
+    /// <summary>
+    /// Sends changes until one fails. A server that is out of space must still accept deletions, but may refuse other changes.
+    /// </summary>
     private Task SendAsync(IEnumerable<Change> changes, int clients = DefaultClients) => Parallel.ForEachAsync(
         changes.ToList().TakeWhile(_ => _failed.IsEmpty),
         new ParallelOptions { MaxDegreeOfParallelism = clients },

@@ -15,8 +15,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     private readonly List<Archive> _archives = [];
 
-    // The last restore, if it may have overfilled the server. Restored files compete for space with locked and held blobs. This is the only
-    // case in which a snapshot is allowed to fail for lack of space.
+    // The last restore, if it may have overfilled the server. That can happen because locked and held blobs take space that the restored
+    // files need. A snapshot may fail for lack of space only after such a restore.
     private Step.RestoreArchive? _crowded;
 
     public async Task<string> TakeSnapshotAsync()
@@ -62,7 +62,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         return oldest.Hold.Name;
     }
 
-    /// <summary>Lists the blobs that may still be protected from deletion by <c>walrus backup --hold</c>.</summary>
+    /// <summary>Lists the blobs that <c>walrus backup --hold</c> may still be protecting from deletion.</summary>
     public async Task<HashSet<string?>> ListHeldBlobsAsync() =>
         [.. from archive in await ListHeldArchivesAsync() from blob in archive.HeldBlobs select blob];
 
@@ -134,7 +134,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Records that the archive's <c>--hold</c> has ended. Its blobs may now be deleted, so a restore may lose their content.
+    /// Records that the archive's <c>--hold</c> has ended. The held blobs may now be deleted, so the archive no longer guarantees the files
+    /// in those blobs.
     /// </summary>
     private static void UncoverHeldFiles(Archive archive) => archive.Uncover(static (_, place) => place.Blob is not null);
 
@@ -151,8 +152,9 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Records what newer archives may lose when an older archive is restored. Without <c>--hold</c>, they may lose any blob. With it, they
-    /// may lose only the blobs that the restored ledger lacks.
+    /// Records which blobs the newer archives can no longer rely on after an older archive is restored. A newer archive that was made
+    /// without <c>--hold</c> may lose any blob. One that was made with <c>--hold</c> may lose only the blobs that the restored ledger
+    /// lacks.
     /// </summary>
     private async Task NoteOlderRestoreAsync(Step.RestoreArchive step)
     {
@@ -175,8 +177,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Asserts that the promised versions are readable. Every other listed version must be readable or be reported by <c>walrus s3
-    /// verify</c>. Then tries to delete the reported versions.
+    /// Asserts that the versions that the restore guarantees are readable. Any other listed version may be unreadable only if
+    /// <c>walrus s3 verify</c> reports it. Finally, this method tries to delete those lost versions.
     /// </summary>
     private async Task<string> CheckContentAsync(Moment restored, ImmutableHashSet<ObjectVersion> promised)
     {

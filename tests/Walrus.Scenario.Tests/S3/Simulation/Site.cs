@@ -14,7 +14,9 @@ namespace Walrus.S3.Tests.Simulation;
 /// </summary>
 internal sealed class Site : IAsyncDisposable
 {
-    /// <summary>The request timeout. A request to advance the clock also times out if maintenance never finishes its work.</summary>
+    /// <summary>
+    /// The timeout for each request. Advancing the clock waits for maintenance, so this timeout also detects maintenance that never ends.
+    /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     // Advance the clock in small steps, because maintenance runs after each step and some tasks need the results of earlier ones.

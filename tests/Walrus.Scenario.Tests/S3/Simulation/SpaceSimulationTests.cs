@@ -7,8 +7,8 @@ namespace Walrus.S3.Tests.Simulation;
 [LinuxOnly]
 public sealed class SpaceSimulationTests
 {
-    // These seeds cover deletions on a full server, a ledger restore that loses locks, and a lost database after a rewrite. Choose new
-    // seeds whenever Planner changes.
+    // These seeds cover three cases: objects are deleted on a full server, locks are lost when the ledger is restored, and the database is
+    // lost after a rewrite. Choose new seeds whenever Planner changes.
     [Theory]
     [InlineData(3807)]
     [InlineData(617)]

@@ -1,7 +1,8 @@
 namespace Walrus.S3.Tests.Simulation;
 
 /// <summary>
-/// A client action, an operator action or a check. A step that affects a percentage of a bucket picks the versions at random.
+/// A client action, an operator action or a check. Some steps affect only a percentage of the object versions in a bucket. Those versions
+/// are picked at random.
 /// </summary>
 internal abstract record Step
 {

@@ -32,7 +32,9 @@ internal sealed class Timeline
     public ImmutableHashSet<ObjectVersion> KeptSince(Moment first) =>
         Since(first).Aggregate(first.Intact, static (kept, moment) => kept.Intersect(moment.Intact));
 
-    /// <summary>Like <see cref="KeptSince"/>, but a version that <c>walrus restore --only names</c> removed still counts as kept.</summary>
+    /// <summary>
+    /// Like <see cref="KeptSince"/>, but also includes the versions that were removed by <c>walrus restore --only names</c>.
+    /// </summary>
     public ImmutableHashSet<ObjectVersion> HeldSince(Moment first) => first.Intact.Except(
         Since(first).Zip(Since(first).Skip(1)).SelectMany(
             static change => change.Second.HasRestoredNames ? change.Second.Lost : change.First.Intact.Except(change.Second.Intact)));

@@ -19,7 +19,8 @@ internal enum DiskCalls
     All = Reads | Writes | Opens | Listing,
 
     /// <summary>
-    /// File syncs only. When the storage behind a thinly provisioned disk is full, syncs fail while writes still succeed.
+    /// Only the calls that sync a file. These calls fail when the storage behind a thinly provisioned disk is full, although writes still
+    /// succeed.
     /// </summary>
     Syncs = 16,
 }

@@ -12,7 +12,8 @@ public sealed class UnequalVotesTests
         SimulatedDisk[] disks = server.AddDisks("a", "b", "c", "d", "e", "f");
         double voteForOneDisk = 0.9 * disks[0].Size;
 
-        // Nodes with three shards get two disks, and the others get one, so their capacity votes must become unequal.
+        // Nodes with three shards get two disks each, and the other nodes get one disk each. The nodes must therefore vote for different
+        // capacities.
         await server.RestartAsync(disks);
         NetworkStatusBody status = await server.Gateway.WaitForAsync(
             "each node has voted for its own disks",

@@ -129,8 +129,8 @@ public sealed class OldMoveTests
     }
 
     /// <summary>
-    /// Returns the server options. The inline limit is low so that even small objects get their own blobs, which keeps the recorded archive
-    /// small.
+    /// Returns the server options. The inline limit is low, so that even small objects get their own blobs. The test therefore needs no
+    /// large objects, and the archive of test data stays small.
     /// </summary>
     private static string[] Options(OldNetwork network, WebhookTarget target) =>
     [

@@ -5,7 +5,7 @@ using Walrus.Server.Tests.Disks;
 namespace Walrus.Server.Tests.Recovery;
 
 /// <summary>
-/// Tests what is checked by <c>walrus restore</c> and at server startup when the disks contain recovery copies of the data folder.
+/// Tests the checks that <c>walrus restore</c> and a starting server perform when the disks contain recovery copies of the data folder.
 /// </summary>
 [LinuxOnly]
 public sealed class DiskRestoreTests : IAsyncDisposable

@@ -23,7 +23,10 @@ public sealed class LostDataFolderTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _site.DisposeAsync();
 
-    /// <summary>The test blocks all writes to the recovery copies, so those copies do not record that the object was converted.</summary>
+    /// <summary>
+    /// The test converts an object to the compact encoding, which moves it to a new blob. Writes to the recovery copies are blocked first,
+    /// so the copies still refer to the old blob.
+    /// </summary>
     [Fact]
     public async Task An_object_survives_if_its_source_was_deleted_before_any_copy_knew_its_new_place()
     {
@@ -168,7 +171,8 @@ public sealed class LostDataFolderTests : IAsyncDisposable
     }
 
     /// <summary>
-    /// Takes a snapshot, and tries to run the recovery job just before the change log is cleared. Returns whether it hit that moment.
+    /// Takes a snapshot, and tries to start the recovery job just before the snapshot clears the change log. Returns true if the job was
+    /// started at that moment.
     /// </summary>
     private async Task<bool> TryStepDuringSnapshotAsync(JobRunner copies)
     {

@@ -52,7 +52,7 @@ public sealed class BrowserCompactTests(Browser browser, Network network) : IDis
         await page.RouteAsync($"**/v1/blobs/{id}", ChangeLastByteAsync);
         await AssertReadsAsync(Failed, Failed, Failed);
 
-        // Corrupt metadata does not affect a collection's file, which is verified by its own SHA-256.
+        // A file in a collection can still be read when the blob's metadata is corrupt, because the file is verified by its own SHA-256.
         await page.UnrouteAsync($"**/v1/blobs/{id}");
         await page.RouteAsync($"**/v1/blobs/{id}/metadata", ChangeLastByteAsync);
         await AssertReadsAsync(Failed, Failed, whole);

@@ -21,7 +21,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
-    /// <summary>Release 1.0 is included, because only its networks must vote for every feature.</summary>
+    /// <summary>Release 1.0 is included, because only a network founded with that release needs a vote to enable every feature.</summary>
     [Theory]
     [InlineData(Release10)]
     [InlineData(Release12)]

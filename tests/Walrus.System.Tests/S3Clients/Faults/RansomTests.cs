@@ -52,7 +52,7 @@ public sealed class RansomTests : IAsyncLifetime
         JsonElement unpaid = Parse(await same.RunAsync("restore", "--locked", "--json"), exitCode: 1);
         Assert.Equal([_locked.Count + 1, _locked.Count + 1, 0], Counts(unpaid)[..^1]);
 
-        // Each forged record may have been stored twice: once by maintenance, and once by the request for a receipt.
+        // Each forged record may have been stored twice: once by maintenance, and once when the test requested a receipt.
         Assert.InRange(Counts(unpaid)[^1], _locked.Count, 2 * _locked.Count);
         await AssertRestoredAsync(same, alsoListed: [Note]);
         await same.Process.KillAsync();

@@ -29,7 +29,9 @@ public enum Accident
     /// </summary>
     Convert,
 
-    /// <summary>Users fill as much as 90% of the capacity. The remaining space is enough for about two more scenarios.</summary>
+    /// <summary>
+    /// Users fill up to 90% of the capacity. That leaves enough space for the simulation to run about two more scenarios.
+    /// </summary>
     Crowding,
 
     /// <summary>All disks are lost, which ends the simulation.</summary>

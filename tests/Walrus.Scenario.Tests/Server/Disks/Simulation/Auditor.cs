@@ -17,7 +17,7 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
     // The status may take a minute to reflect a fault. It counts as stable once it has been accurate for a while.
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(90), SettlingTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>The number of disks that can fail, according to the status after the last recovery.</summary>
+    /// <summary>The number of disks that can fail without stopping reads, as the server reported it after the last recovery.</summary>
     public int Tolerance { get; private set; }
 
     public async Task CheckReadsAsync() => Assert.Empty(await users.FindUnreadableAsync());

@@ -14,7 +14,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     // The total size of all disks. Simulations that fill the disks use the smaller size.
     private const long CrowdedBytes = 256 << 20, SpaciousBytes = 4L << 30;
 
-    // While a disk is dead, users upload only if the status reports this much free space. This leaves space for uploads after recovery.
+    // While a disk is dead, the simulated users upload only if the server reports at least this much free space. The limit leaves space for
+    // uploads after recovery.
     private const ulong MinRoom = 2 << 20;
 
     private readonly Story _story;
@@ -361,8 +362,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts converting the buckets, and does not wait, so that later scenarios interrupt the conversion. Any pending backup is restored
-    /// first, because the conversion would invalidate it.
+    /// Starts converting the buckets to the other encoding. Does not wait, so that later scenarios interrupt the conversion. If a backup
+    /// has not been restored yet, restores it first, because the conversion deletes the backup's blobs.
     /// </summary>
     private async Task ConvertAsync()
     {

@@ -99,12 +99,13 @@ public sealed class DiskSimulationCampaign
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
 
-            // Before filling the server, let two epochs pass, so that nodes delete their old shards. This also corrects the capacity after
-            // a Kill scenario, whose server measures the real disk.
+            // Before filling the server, let two epochs pass, so that nodes delete their old shards. The wait also corrects the capacity
+            // after Accident.Kill. That accident starts a separate server process, which measures the real disk instead of the simulated
+            // ones.
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
-            // Give every node the same number of shards. Otherwise, rounding could move a dead node's extra shard to a node that has no
-            // space.
+            // Give every node the same number of shards. With an uneven split, some nodes have one extra shard. If such a node dies,
+            // rounding could move that shard to a node that has no space.
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 

@@ -197,7 +197,8 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     }
 
     /// <summary>
-    /// Returns whether an upload was rejected because the workload has filled the network. A loss of capacity does not count.
+    /// Returns whether an upload was rejected because the workload has filled the network. Returns false if the network is full because its
+    /// capacity has shrunk.
     /// </summary>
     private async Task<bool> IsSoldOutAsync(Response response)
     {
