@@ -60,7 +60,7 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
         [.. this.Where(file => file.Key == name || file.Key.StartsWith(name + ReplacedSuffix, StringComparison.Ordinal))
             .Select(static file => file.Value)];
 
-    /// <summary>Stores the given version of a file under the original name, and keeps the previous version under another name.</summary>
+    /// <summary>Makes the given content the current version of a file. Keeps the replaced version under another name.</summary>
     public void Prefer(string name, byte[] content)
     {
         TryAdd(AsideName(name, this[name]), this[name]);

@@ -49,8 +49,8 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Restores the settings if the data folder has none. Existing settings are kept, because the backup's settings may list disks that are
-    /// gone. If <c>--disks</c> is given, it replaces the list of disks in either case.
+    /// Restores the settings if the data folder has none. Existing settings are kept, because the backup may list disks that are gone.
+    /// <c>--disks</c> always replaces the list of disks.
     /// </summary>
     /// <remarks>
     /// Restoring a ledger without <c>--disks</c> is a trial restore. It writes no settings, so that it never uses the real server's disks.

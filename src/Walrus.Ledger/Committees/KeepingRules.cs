@@ -70,9 +70,8 @@ internal static class KeepingRules
         Apply(state) && (state.Attendance.Value.Absent.Contains(node) || (isFailing && state.Challenge.Value.Failing.Contains(node)));
 
     /// <summary>
-    /// Lists the absent or suspended members, ordered by id, with the number of shards that each may keep. The limit is the number that the
-    /// member's stake would earn, plus one. The extra shard allows for rewards, which slowly increase the other members' stakes and so
-    /// reduce this member's share.
+    /// Lists the absent or suspended members, ordered by id. Each may keep one shard more than its stake entitles it to. Without this
+    /// margin, it could lose a shard just because rewards slowly increase the other members' stakes.
     /// </summary>
     private static ShardTarget[] ListExcluded(LedgerState state, Committee seated, ActiveSet candidates)
     {

@@ -103,8 +103,8 @@ internal sealed class SliverGrain(
     }
 
     /// <summary>
-    /// Returns whether the node may delete this shard. The shard is kept until a later owner has attested, however long that takes (control
-    /// plane 5.3).
+    /// Returns whether the node may delete this shard. The shard is kept until a later owner reports on the ledger that it is ready,
+    /// however long that takes (control plane 5.3).
     /// </summary>
     private bool MayDelete(Epoch restored)
     {

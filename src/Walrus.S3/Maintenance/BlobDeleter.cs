@@ -10,9 +10,8 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Deletes blobs that are no longer needed. After a restore, the catalog can disagree with the ledger, so a blob listed as unused is only a
-/// candidate. One transaction checks that nothing depends on the blob, and then marks it for deletion. Each method returns the number of
-/// candidates that it deleted or decided to keep.
+/// Deletes blobs that are no longer needed. After a restore, the catalog may list a needed blob as unused. Each blob is therefore checked
+/// again, in the database transaction that marks it for deletion. Each method returns the number of blobs checked.
 /// </summary>
 internal sealed class BlobDeleter(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex snapshots, HoldRecovery holds, BlobReuse reuse)

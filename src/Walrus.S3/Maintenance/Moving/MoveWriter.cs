@@ -31,8 +31,8 @@ internal sealed class MoveWriter(
         }
         catch (S3Exception refusal) when (refusal.IsOutOfRoom)
         {
-            // The snapshot does not fit, but the caller's write may be smaller, so ignore this error. If that write does not fit either, it
-            // fails with its own error.
+            // Ignore the lack of space for the snapshot. The caller's blob may be smaller and still fit. If not, it fails with its own
+            // error.
             return false;
         }
     }
