@@ -7,7 +7,8 @@ namespace Walrus.Pack;
 internal sealed class Packages(Checkout checkout)
 {
     /// <summary>
-    /// The commit of release 1.3.0. The current API must stay compatible with that release's API, which includes all earlier ones.
+    /// The commit of release 1.3.0. The public API must stay compatible with this release. Earlier releases need no separate check, because
+    /// 1.3.0 includes their APIs.
     /// </summary>
     private const string BaselineCommit = "908ba1bd";
 

@@ -7,7 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Aspire.Hosting;
 
 /// <summary>
-/// Turns a network into a container with a volume. Warns if the deployment could lose data or money, or allows too much access.
+/// Publishes a Walrus resource as a container with a data volume. Warns if the deployment allows too much access, or if it could lose data
+/// or money.
 /// </summary>
 internal static class PublishedNetwork
 {

@@ -82,8 +82,8 @@ public static class GatewayApi
         UnreadableBlobs probe = ActivatorUtilities.CreateInstance<UnreadableBlobs>(services);
         ProbeBudget budget = new(services.GetRequiredService<NetworkClock>().Underlying);
 
-        // Any client can use up the budget for probing blobs with a few requests. The grace period prevents such a short burst from
-        // triggering an alert.
+        // Alert only if blob probes are skipped for a while. Probes are rate-limited, and any client can briefly reach the limit with a few
+        // requests.
         Problem skipped = new("probes_skipped") { Grace = TimeSpan.FromSeconds(30) };
         services.GetService<HealthRegistry>()?.Watch(skipped, budget.FindProblem);
         ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, probe, budget).Map(routes);

@@ -26,8 +26,8 @@ public sealed partial class LedgerMachine
         IsActive(feature) || ScheduledChanges.Any(adopted => adopted.Change == new GovernedChange.Activate(feature));
 
     /// <summary>
-    /// Returns the features that a new network would start with, but that this network has not adopted yet. A network that has adopted
-    /// <see cref="Feature.OpenNetwork"/> is compared with a new production network.
+    /// Returns the default features of a new network that this network has not adopted yet. If this network has adopted
+    /// <see cref="Feature.OpenNetwork"/>, the defaults for a production network apply.
     /// </summary>
     internal IReadOnlyList<Feature> MissingRules() =>
         [.. Features.NewRulesFor(_state.OrdersByCommittee, HasAdopted(Feature.OpenNetwork)).Where(feature => !HasAdopted(feature))];

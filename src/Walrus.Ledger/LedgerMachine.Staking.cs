@@ -26,8 +26,8 @@ public sealed partial class LedgerMachine
         select FindNode(node)!;
 
     /// <summary>
-    /// Returns true if a node with stake is not a committee candidate, but may ask to become one again. Always returns false if
-    /// <c>Feature.OpenNetwork</c> is active.
+    /// Returns true if the node may ask to rejoin the candidates for the committee. Returns false if the node is already a candidate or has
+    /// no stake, or if <c>Feature.OpenNetwork</c> is active.
     /// </summary>
     internal bool CouldRejoin(ObjectId node) =>
         !IsActive(Feature.OpenNetwork)

@@ -15,7 +15,8 @@ public sealed class EncryptionKey
     private readonly byte[] _key;
 
     /// <summary>
-    /// Creates a key from 32 random bytes, or from the content of a key file that holds them in hex or Base64. Do not use a password.
+    /// Creates a key from 32 random bytes. Also accepts the content of a key file, in which the bytes are written in hex or Base64. Do not
+    /// pass a password.
     /// </summary>
     public EncryptionKey(ReadOnlySpan<byte> key) =>
         _key = key.Length == KeyBytes

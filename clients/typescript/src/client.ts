@@ -42,15 +42,16 @@ export class WalrusClient {
   }
 
   /**
-   * Reads a blob, or a range of it, into memory. Unless the gateway is trusted, a blob with the full encoding is fetched whole to check its
-   * id.
+   * Reads a blob, or a range of it, into memory. A blob with the full encoding can be verified only as a whole, so all of it is fetched
+   * unless the gateway is trusted.
    */
   async read(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<Bytes> {
     return collect(this.#reader(blobId, options)(options.signal));
   }
 
   /**
-   * Streams a blob, or a range of it. Unless the gateway is trusted, a blob with the full encoding is first fetched whole to check its id.
+   * Streams all or part of a blob. If the blob uses the full encoding and the gateway is not trusted, the whole blob is downloaded first to
+   * verify its id.
    */
   async openRead(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<ReadableStream<Bytes>> {
     return openStream(this.#reader(blobId, options), options.signal);

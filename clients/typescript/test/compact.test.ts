@@ -79,7 +79,8 @@ test('a range of a compact blob fetches only its rows', async () => {
 
 test('a changed, shortened or shifted row is never passed on', async () => {
   const gateway = new MemoryGateway();
-  // The blob ends in zeros. If a response omits them, the reader's zero padding restores them, so the row's hash would still match.
+  // End the blob with zeros, to test that the reader checks a response's length. The reader pads each row with zeros before hashing it, so
+  // the hash alone cannot reveal that trailing zeros are missing.
   const bytes = concat([random.bytes(9990), new Uint8Array(10)]);
   const blobId = add(gateway, bytes);
   const { rowSize } = compactGeometry(bytes.length, gateway.shards);

@@ -47,8 +47,8 @@ internal static class BackupCommands
         command.Arguments.Add(serverOptions);
         return new ForwardedCommand(console, command, ReadArguments).With(options);
 
-        // FILE is optional, so the parser may mistake the first server option for FILE. Forward that value first. The arguments then keep
-        // their original order, whether the value is a file or an option.
+        // Forward the value of FILE first, so that the arguments stay in the order in which they were typed. FILE is optional, so its value
+        // may really be the first server option.
         string[] ReadArguments(ParseResult parsed) =>
             parsed.GetValue(file) is { } first ? [first, .. parsed.GetValue(serverOptions) ?? []] : parsed.GetValue(serverOptions) ?? [];
     }

@@ -36,8 +36,8 @@ internal static class AdoptRulesCommand
     }
 
     /// <summary>
-    /// Lists the rules that all committee members support but the network has not adopted yet. Each rule is checked separately, so an
-    /// earlier release's rules can be adopted before every member runs the latest release.
+    /// Lists the rules that the network can adopt now: those that are not yet active and that every committee member supports. A member
+    /// that has not upgraded blocks only the rules that its release lacks.
     /// </summary>
     /// <exception cref="CommandFailedException">Rules are missing, but none can be adopted until a member upgrades.</exception>
     private static MissingRuleBody[] ListAdoptable(StakingBody network, CommandConsole console)

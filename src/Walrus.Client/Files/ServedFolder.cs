@@ -6,7 +6,8 @@ namespace Walrus.Client.Files;
 internal sealed record ServedFolder(string Root)
 {
     /// <summary>
-    /// The name of the settings file. The file is in the keys folder, so it is saved with the keys in backups and on the disks.
+    /// The name of the settings file. The file is in the keys folder, so it is included when the keys are backed up or copied to the sliver
+    /// disks.
     /// </summary>
     public const string SettingsName = "serve.json";
 

@@ -224,8 +224,8 @@ internal sealed record ProcessStatusBody(
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 
     /// <summary>
-    /// Describes one of this process's problems. If it is a disk problem and the server withheld the cause, the text lists the affected
-    /// disks and how to fix them.
+    /// Describes a problem that this process reported. For a disk problem that was reported without a reason, the description lists the
+    /// affected disks and how to fix them.
     /// </summary>
     public string Describe(ActiveProblemBody problem)
     {

@@ -164,8 +164,8 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     }
 
     /// <summary>
-    /// Checks every key in one bucket or in all buckets, and reports the results as they arrive. If <c>readRate</c> is given, the server
-    /// also reads the content, at that many bytes per second.
+    /// Checks every object in one bucket or in all buckets, and reports the results as they arrive. If <c>readRate</c> is given, the server
+    /// also reads each object's content, at that many bytes per second.
     /// </summary>
     public async Task VerifyAsync(string? bucket, Action<S3VerifiedBody> found, CancellationToken cancellationToken, long? readRate = null)
     {

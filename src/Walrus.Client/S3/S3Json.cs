@@ -222,7 +222,10 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
     /// <summary>The number of bytes read so far, or null if the check does not read content.</summary>
     public long? ReadBytes { get; init; }
 
-    /// <summary>The estimated total number of bytes to read. It is set only in the first line of a check that reads content.</summary>
+    /// <summary>
+    /// The estimated total number of bytes to read. It appears only in the first line of the streamed response, and only if the check reads
+    /// the objects' content.
+    /// </summary>
     public long? TotalBytes { get; init; }
 }
 

@@ -14,8 +14,9 @@ internal sealed record FirstWave<TNode>(Func<int> Missing, Func<TNode, int> Weig
 internal static class QuorumRequests
 {
     /// <summary>
-    /// Yields the responses as they arrive, and throws if a request throws. When the caller leaves its loop, the remaining requests are
-    /// cancelled and awaited. Without a <paramref name="wave"/>, all nodes are asked at once.
+    /// Sends a request to the nodes, and yields their responses as they arrive. If <paramref name="wave"/> is null, all nodes are asked at
+    /// once. A request's exception propagates to the caller. When the caller stops enumerating, the pending requests are cancelled and
+    /// awaited.
     /// </summary>
     public static async IAsyncEnumerable<(TNode Node, T Response)> AskAsync<TNode, T>(
         IEnumerable<TNode> nodes, Func<TNode, CancellationToken, Task<T>> ask, FirstWave<TNode>? wave,

@@ -46,7 +46,7 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
     /// Returns the cause of the node's outage, or null if an upload is worth trying. The node is probed only if it has failed before.
     /// </summary>
     /// <param name="probeWait">
-    /// How long to wait for a probe. It is measured from the probe's start, so a frozen node delays only the first callers.
+    /// How long to wait for a probe, counted from its start. Callers share one probe, so a frozen node delays only the first callers.
     /// </param>
     public async Task<string?> FindOutageAsync(TimeSpan probeWait, CancellationToken cancellationToken)
     {

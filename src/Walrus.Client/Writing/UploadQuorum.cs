@@ -70,8 +70,8 @@ internal sealed class UploadQuorum : IDisposable
     }
 
     /// <summary>
-    /// Prepares the certificate in the background. Does so only if the upload needs every node's confirmation and every node runs in this
-    /// process.
+    /// Starts preparing the certificate in the background if the blob is compact and all nodes run in this process. A compact blob needs
+    /// every node's confirmation, so the signers are known in advance.
     /// </summary>
     public void Anticipate(StorageNodeClients clients)
     {

@@ -5,7 +5,8 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Decodes one stripe of a blob with the full encoding. A stripe is the same range of symbols in every sliver of one axis.
+/// Decodes one stripe of a blob that uses the full encoding. A stripe takes the same range of symbols from every primary sliver, or from
+/// every secondary sliver.
 /// </summary>
 internal sealed class StripeDecoding : IUnitWorker, IDisposable
 {

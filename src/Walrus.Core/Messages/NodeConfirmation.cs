@@ -3,8 +3,8 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>
-/// A node's statement that it has stored a blob durably. A node in the uploader's own process provides its key instead of a signature, so
-/// that the process can compute one signature for all its nodes.
+/// A node's statement that it has stored a blob durably. If the node runs in the same process as the uploader, the statement carries the
+/// node's signing key instead of a signature. The uploader can then compute a single signature for all such nodes.
 /// </summary>
 internal sealed class NodeConfirmation
 {

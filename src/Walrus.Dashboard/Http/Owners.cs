@@ -6,9 +6,9 @@ using Walrus.ServiceDefaults;
 namespace Walrus.Dashboard.Http;
 
 /// <summary>
-/// Recognizes requests from the owner, who is the local user that runs the server. Only the owner may see the server's folders and use the
-/// development controls. A page is checked once, when it connects, because its later clicks are not HTTP requests. Cross-origin requests
-/// never count as the owner's.
+/// Recognizes requests from the owner: the local user who runs the server. Only the owner may see the server's folders and use the
+/// development controls. A dashboard page is checked only when it connects, because later clicks send no HTTP requests. A cross-origin
+/// request never gets the owner's rights.
 /// </summary>
 internal static class Owners
 {

@@ -34,7 +34,8 @@ internal sealed class Membership(NetworkMoment moment)
         if (moment.Ledger.Nodes[node].Node.IsRetired && moment.History.Retirements.GetValueOrDefault(node) <= lastEpoch)
             return Exclusion.Retired;
 
-        // An excluded node may keep its shards for many epochs, earning no reward. Search back through those epochs for the exclusion.
+        // Search backwards for the epoch in which the node was excluded. That may be long ago, because an excluded node can keep its shards
+        // for many epochs while earning no reward.
         for (uint epoch = lastEpoch - 1; epoch > 0; epoch--)
         {
             if (moment.History.Find(epoch) is not { } past)

@@ -83,7 +83,7 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
     private Incident? TellExclusion() => membership.FindExclusion(node.Id, epoch) switch
     {
-        // Do not report that the node was excluded from a later committee if it is not a member in the next epoch anyway.
+        // An exclusion takes effect two epochs later. Do not report it if the node is already out of the committee in the next epoch.
         _ when WasMember(epoch + 1) == false => null,
         Exclusion.Expelled => new Incident(
             Level.Warning, "failed the storage challenge again", $"It had also failed in epoch {epoch - 1}, so {DescribeExclusion()}."),

@@ -53,7 +53,7 @@ public sealed record NodeProof(
         int? RoundOf(ObjectId node) => rounds.TryGetValue(node, out int round) ? round : null;
     }
 
-    // A node can answer a challenge for only some of its shards. It leaves a shard out if that shard lacks data.
+    // When a node answers a challenge, it leaves out any shard that lacks data.
     private string DescribeSilence() => (Round, Silent.Length == Shards) switch
     {
         (null, true) => "did not answer",

@@ -18,8 +18,8 @@ public interface INodeProbe
 }
 
 /// <summary>
-/// Probes the committee's storage nodes in the same way as the network status does. Also records response times, and collects detailed
-/// reports from the nodes in this cluster.
+/// Probes the committee's storage nodes with <c>CommitteeProbe</c>, which is also used for the network's status report. Records each node's
+/// response time, and collects detailed reports from the nodes in this cluster.
 /// </summary>
 public sealed class NodeProbe(
     CommitteeDirectory committees, ClusterNodes nodes, StorageNodeClients clients, IGrainFactory grains, NetworkClock clock) : INodeProbe

@@ -16,8 +16,8 @@ internal sealed class StatusFeed(NetworkSurvey survey, TimeProvider time)
     private long? _started;
 
     /// <summary>
-    /// Returns the latest status, or null if there is none yet. It includes problem details and folder paths, which not every viewer may
-    /// see.
+    /// Returns the latest status, or null if there is none yet. The status includes problem details and folder paths, which must be hidden
+    /// from some viewers.
     /// </summary>
     public async Task<SurveyResult?> ReadAsync()
     {

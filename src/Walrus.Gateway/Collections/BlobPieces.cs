@@ -11,8 +11,8 @@ using Walrus.Gateway.Aggregating;
 namespace Walrus.Gateway.Collections;
 
 /// <summary>
-/// Reads short ranges of blobs through a cache. The cache holds larger pieces, because only whole slivers or rows can be verified. This
-/// also speeds up reads of neighboring small files.
+/// Reads short ranges of blobs through a cache. Each read fetches and caches a larger piece of the blob, because only whole slivers or rows
+/// can be verified. The cached piece also speeds up reads of neighboring small files.
 /// </summary>
 internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = null)
 {

@@ -16,9 +16,9 @@ internal sealed class ProbeBudget(TimeProvider time)
     private long _skippedAt;
 
     /// <summary>
-    /// Charges a client for probing blobs. Returns false if other clients have used up the shared budget. The caller must then skip the
-    /// probes, but still answer the request, because publishing needs the answer. Otherwise, anyone could stop all publishing by using up
-    /// the budget.
+    /// Charges a client for probing blobs. Returns false if the budget that all clients share is used up. The caller must then answer the
+    /// request without probing. Publishing depends on these requests, so rejecting them would let anyone block publishing by using up the
+    /// budget.
     /// </summary>
     /// <exception cref="RefusalException">The client has used up its own budget.</exception>
     public async Task<bool> TryPayAsync(IPAddress? client, int blobs, CancellationToken cancellationToken)

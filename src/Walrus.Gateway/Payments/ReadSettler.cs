@@ -102,8 +102,8 @@ internal sealed partial class ReadSettler(
         if (Interlocked.Exchange(ref _isDue, false) || isUrgent)
             await TryAsync(token => SettleAsync(whileReading: isUrgent, token), cancellationToken);
 
-        // An aborted settlement still creates a block, and that block would trigger an immediate retry. Therefore back off if an urgent
-        // settlement failed.
+        // Back off if an urgent settlement failed. Otherwise it would be retried at once, because even an aborted transaction creates a
+        // block, and a new block wakes the settler.
         return isUrgent && Failure is { } cause
             ? StepResult.FailedIf($"Paid reads cannot be settled: {cause}")
             : StepResult.DueIn(_nextSweep - clock.Elapsed, clock);

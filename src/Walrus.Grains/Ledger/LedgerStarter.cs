@@ -25,8 +25,8 @@ internal sealed class LedgerStarter(
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         TimeSpan silence = 1.5 * options.IdleBlock;
-        // Report that no block arrived only if the wait lasted about as long as its timeout. A much shorter wait means that a block did
-        // arrive. A much longer wait means that this process was paused.
+        // Report that blocks have stopped only if this step runs at about its scheduled time. If it runs much earlier, a block has woken
+        // it. If it runs much later, this process was paused.
         if (!_moved.IsCompleted && clock.Underlying.GetElapsedTime(_waitingSince) / silence is > 0.5 and <= 1.5)
         {
             replica.RecordSilence(new TimeoutException($"no block came for {silence.TotalSeconds:0} s."));

@@ -37,8 +37,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 
     /// <summary>
-    /// Imports S3's database. Small files are queued to be packed again, because the quilts that contained them may no longer exist. This
-    /// is unnecessary if the backup was taken with <c>--hold</c>, which protects the quilts from deletion.
+    /// Imports S3's database. Small files are queued for repacking, because their quilts may no longer exist. A backup taken with
+    /// <c>--hold</c> needs no repacking, because its quilts are protected from deletion.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
@@ -117,8 +117,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     }
 
     /// <summary>
-    /// Exports the holds in S3's database, so that they survive the restore. <c>walrus backup --hold</c> leaves files out of its archive,
-    /// and creates a hold to keep those files on the storage nodes.
+    /// Exports the backup holds from S3's database, so that they survive the restore. An archive made with <c>walrus backup --hold</c>
+    /// omits some files, and relies on its hold to keep them on the storage nodes.
     /// </summary>
     private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
     {

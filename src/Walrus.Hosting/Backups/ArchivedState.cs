@@ -59,8 +59,8 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
     }
 
     /// <summary>
-    /// Adds a snapshot to the archive. Returns false if the snapshot is unusable. The partly written entry then stays in the archive, and
-    /// does not invalidate it.
+    /// Adds a snapshot to the archive, or returns false if the snapshot is unusable. An unusable snapshot leaves an incomplete entry
+    /// behind, but the archive is still valid.
     /// </summary>
     private Task<bool> TryAddAsync(SavedSnapshot snapshot, ILedgerJournal journal, CancellationToken cancellationToken) =>
         archive.AddAsync(SnapshotEntry(snapshot.Position), async entry =>

@@ -47,8 +47,8 @@ internal sealed record RestoreRequest(ServerOptions Options, TimeProvider Time, 
 internal sealed record RestoreContents(BackupManifest Manifest, BackupParts Parts, KeyFiles Keys, byte[] Genesis, byte[]? Founding);
 
 /// <summary>
-/// Restores an archive or a recovery copy into the configured stores, which may be of a different kind than the original ones. All checks
-/// run before the first change. Existing data is moved aside and never deleted.
+/// Restores an archive or a recovery copy into the configured stores. The data may have been saved from a different kind of store. Nothing
+/// changes until all checks have passed. Existing data is moved aside and never deleted.
 /// </summary>
 internal abstract class Restore(RestoreRequest request, RestoreContents contents)
 {
@@ -121,7 +121,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     protected abstract Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Updates S3's existing catalog to match the restored ledger. Returns the number of files that must be packed into quilts again.
+    /// Undoes the file moves that S3's catalog has recorded since the backup, because the restored ledger lacks the new blobs. Returns the
+    /// number of files that must be packed into quilts again.
     /// </summary>
     protected virtual Task<long> UndoMovesAsync(CatalogBackup catalog, CancellationToken cancellationToken) => Task.FromResult(0L);
 

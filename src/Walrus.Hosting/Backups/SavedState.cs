@@ -36,9 +36,8 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Moves the event log aside if it may belong to a different history than the restored ledger. The server rebuilds only the events that
-    /// follow the restored snapshot, so it would never correct earlier events. Returns the log's new folder, or null if the log was not
-    /// moved.
+    /// Moves the event log aside if its events may not match the restored ledger. Wrong events from before the restored snapshot would
+    /// otherwise remain, because the server rebuilds only the later events. Returns the log's new folder, or null if the log was not moved.
     /// </summary>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {

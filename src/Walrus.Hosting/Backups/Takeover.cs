@@ -98,7 +98,8 @@ internal sealed class Takeover(ServerOptions options)
     }
 
     /// <summary>
-    /// Returns whether a server has run with this checkpoint folder. A restore also creates the folder, but writes only hand-overs to it.
+    /// Returns whether a server has used this checkpoint folder. If the folder has hand-over files and nothing else, it was created by a
+    /// restore and counts as unused.
     /// </summary>
     private static bool HasOwnCheckpoints(string folder)
     {

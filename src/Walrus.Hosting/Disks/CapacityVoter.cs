@@ -65,8 +65,9 @@ internal sealed class CapacityVoter(
     }
 
     /// <summary>
-    /// Lists the nodes that can vote, each with the capacity that it wants. Nodes that want less capacity are listed first, to avoid
-    /// selling too much space. The order matters because the network's capacity rises immediately, but falls only with the next committee.
+    /// Lists the nodes that can vote, and the capacity that each wants to offer. Decreases come before increases, so that the network does
+    /// not sell too much space. The order matters because the network's capacity rises immediately, but falls only when the next committee
+    /// takes over.
     /// </summary>
     private (LocalNode Node, ulong Wanted)[] ListVoters()
     {

@@ -83,7 +83,7 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     /// <summary>Whether the disk is missing or has failed, and all nodes have stopped using it.</summary>
     public bool IsOutOfService => (Absence ?? Failure) is not null && !Tenants.Exists(static tenant => tenant.IsInService);
 
-    /// <summary>Why the new disk at this path was refused as a replacement, and what the operator can do about it.</summary>
+    /// <summary>Explains why the server refused a replacement disk at this path, and what the operator can do about it.</summary>
     public string? Refusal { get; set; }
 
     /// <summary>What the operator should do about a disk that does not work, or null. The text may contain the disk's path.</summary>
@@ -182,7 +182,7 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     /// <summary>Returns instructions for replacing this disk.</summary>
     private string DescribeReplacement(string firstStep)
     {
-        // If the folder is bind-mounted into a service or container, the server sees the old disk there until it restarts.
+        // If the folder is bind-mounted into a service or container, the server must restart before it can see a replacement disk.
         if (Mount is { IsSubfolder: true } own && own.Point == Folder)
             return $"mount a blank disk in its place, create {Folder} on it, and restart the server, which cannot see a new mount there.";
         string steps = Known.MountPoint == Folder

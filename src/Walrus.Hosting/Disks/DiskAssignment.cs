@@ -64,8 +64,8 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
     }
 
     /// <summary>
-    /// Moves nodes to the least loaded disk until every disk is used and none has more than <c>goal</c> shards. Never swaps two nodes,
-    /// because a single disk failure during the swap would damage both.
+    /// Tries to put every disk to use, with at most <c>goal</c> shards each, by moving nodes to the least loaded disk. Two nodes never swap
+    /// disks, because both nodes would lose data if either disk failed during the swap.
     /// </summary>
     private void Rebalance(Dictionary<string, KnownDisk> homes, int goal)
     {

@@ -65,8 +65,8 @@ internal sealed class DiskHealthMonitor : IJob
     }
 
     /// <summary>
-    /// Returns the error if the last write of any store on the disk exceeded a quota. Otherwise returns null. The reported free space
-    /// ignores quotas, so a disk with this error counts as full until a write succeeds.
+    /// Returns a quota error from the last write of any store on the disk, or null if there is none. A disk with such an error counts as
+    /// full until a write succeeds, because the free space that the file system reports ignores quotas.
     /// </summary>
     private static string? FindQuotaError(Disk disk) => disk.Tenants.Where(static tenant => tenant.IsInService)
         .Select(static tenant => tenant.Part.Store.GetStatistics().Unwritable).FirstOrDefault(Shortage.IsQuota);

@@ -20,8 +20,8 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     public int? FileSystem { get; init; }
 
     /// <summary>
-    /// The mount point of the disk's file system. Null if only a subfolder of that file system was mounted, or if a release before 1.4
-    /// wrote the record.
+    /// The mount point of the disk's file system. Null if the mount exposed just a subfolder of that file system. Also null in records that
+    /// were written before release 1.4.
     /// </summary>
     public string? MountPoint { get; init; }
 
@@ -29,8 +29,8 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     public string[] Leaving { get; init; } = [];
 
     /// <summary>
-    /// The nodes that had already lost their store on this disk when the record was saved. These nodes lose no more data if the disk is
-    /// replaced.
+    /// The nodes whose stores on this disk were already lost when the <c>DiskRecord</c> was saved. Replacing the disk causes no further
+    /// data loss for these nodes.
     /// </summary>
     public string[] OutOfService { get; init; } = [];
 

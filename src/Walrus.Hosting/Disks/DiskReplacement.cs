@@ -4,8 +4,8 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Compares the current disks with the recorded disks before anything is written. Rejects a change that would make blobs unreadable. Such a
-/// change is usually caused by a wrong mount.
+/// Rejects a change of disks that would make blobs unreadable. Such a change usually means that the wrong disk is mounted. The check
+/// compares the current disks with the saved list of disks, and runs before anything is written.
 /// </summary>
 /// <param name="estimates">The nodes of this process, each with a shard count to use if no count was recorded.</param>
 /// <param name="total">The number of shards in the network.</param>
@@ -75,12 +75,13 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // A new loss normally means that a working disk is being removed. The exception is a record from release 1.3, which has no shard
-        // counts. In such a record, a healing node may be on a disk that has already failed.
+        // If a node is in newLosses, a working disk is normally being removed. But if release 1.3 wrote the disk record, a node that is
+        // listed as healing may be on a disk that has already failed. Records from that release are recognized by their lack of shard
+        // counts.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
 
-        // The shards of a rebuilding node never count as readable. If a working disk is being removed, the check is stricter: the shards of
-        // healing nodes do not count either.
+        // Do not count the shards of nodes that have lost a whole store (Rebuilding). If a working disk is being removed, be stricter, and
+        // also leave out nodes that lack only some slivers (Healing).
         string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
         int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));
         if (left >= Needed)

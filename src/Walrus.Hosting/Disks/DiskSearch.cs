@@ -48,7 +48,8 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
     }
 
     /// <summary>
-    /// Looks for a blank disk at the path of a disk that is out of service. Does not access the other disks, because the server is running.
+    /// Looks for a blank replacement at the path of a failed or missing disk. Leaves the other disks untouched, because the running server
+    /// is using them.
     /// </summary>
     /// <returns>The blank disk, or null if the path still leads to the failed disk or to no disk.</returns>
     /// <exception cref="OptionException">The path leads to a folder that cannot replace the disk.</exception>
@@ -179,7 +180,8 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         if (folder == _data)
             return null;
 
-        // The system disk is allowed if the folder was on it before. A development server may also use it for a new folder.
+        // A known folder is allowed on the system disk only if it was there before. A new folder is allowed there only on a development
+        // server.
         if (_systemDisks.Contains(mount.FileSystem) && !(before?.IsOnSystemDisk ?? options.Dev))
             return $"{folder} is on the disk of the system or of --data.";
         return before?.MountPoint is { } former && mount.Point.Length < former.Length && mount.Contains(former)

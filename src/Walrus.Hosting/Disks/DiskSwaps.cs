@@ -9,9 +9,9 @@ using Walrus.Storage.Disks;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Lets the operator replace a disk while the server runs. This job closes the stores that are out of service, so that their disk can be
-/// unmounted. It then watches that disk's path, and starts using a blank disk that appears there. Each disk has its own task, because any
-/// call to a failed disk may hang.
+/// Lets the operator replace a disk while the server runs. This job closes sliver stores that are out of service, so that their disk can be
+/// unmounted. When a blank disk appears at the same path, the job starts using it. Each disk has its own task, because any call to a failed
+/// disk may hang.
 /// </summary>
 internal sealed partial class DiskSwaps(ProcessDisks disks, ILogger<DiskSwaps> logger) : IJob, IHostedService
 {

@@ -8,14 +8,14 @@ using Walrus.S3.Protocol.Endpoints;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Reserves space on the disks of the ledger and of S3's database, and releases the space when another program has filled those disks. A
-/// deletion must first be written to the ledger and the database. Without this reserve, users could not delete objects to free space.
+/// Reserves space on the disks that hold the ledger and S3's database, and releases it when another program fills those disks. Without this
+/// reserve, users could not delete objects to free space, because each deletion must first be written to the ledger and the database.
 /// </summary>
 /// <remarks>
-/// The space is held in two temporary files per disk. The first is released when the disk stays full, so that the ledger can continue. The
-/// other program may fill that space too, so the second is released only for a deletion. Both disappear when the process exits, which lets
-/// a server restart on a full disk. The reserve does not always help: ext4 first uses freed space to refill the blocks that it keeps for
-/// root, and some file systems cannot preallocate space.
+/// Each disk has two temporary files that hold the space. The first file is released when the disk stays full, so that the ledger can
+/// continue. The other program may fill the freed space, so the second file is released only for a deletion. Both files disappear when the
+/// process exits, which lets a server restart on a full disk. The reserve does not always help: ext4 first uses freed space to refill the
+/// blocks that it keeps for root, and some file systems cannot preallocate space.
 /// </remarks>
 internal sealed partial class EmergencySpace(string[] folders, HealthRegistry health, ILogger<EmergencySpace> logger)
     : IJob, IEmergencySpace, IDisposable

@@ -13,8 +13,8 @@ using Walrus.Storage;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Records how complete each node's data is, so that the server can tell whether a disk may be replaced safely. Also tells
-/// <c>BlobRebuilder</c> when the server last started with <c>--disks-were-replaced</c>.
+/// Records how complete each node's data is, so that the server can decide whether a disk is safe to replace. Also gives
+/// <c>BlobRebuilder</c> the epoch in which the server last started with <c>--disks-were-replaced</c>.
 /// </summary>
 internal sealed partial class HealingRecorder(
     ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica,
@@ -57,8 +57,8 @@ internal sealed partial class HealingRecorder(
     }
 
     /// <summary>
-    /// Returns whether a node is missing slivers, apart from those of newly assigned shards. A repair backlog is normal on a busy node, so
-    /// it counts only if a disk is failing.
+    /// Returns whether a node is missing slivers. Newly assigned shards are ignored. A busy node normally has repairs queued, so queued
+    /// repairs count as missing slivers only if a disk is failing.
     /// </summary>
     private static bool LacksSlivers(LocalNode node, NodeHealer healer)
     {
@@ -73,7 +73,7 @@ internal sealed partial class HealingRecorder(
         HashSet<ShardIndex> moving = [.. nodes.All.SelectMany(node => healers.For(node).Repair.Cursor.Incoming)];
         foreach (LocalNode node in nodes.All)
         {
-            // A node's repair progress is outdated until the node has checked whether its store was replaced. Skip the node until then.
+            // Skip a node that has not yet checked whether its store was replaced. Its repair progress may still describe the old store.
             if (node.Shards.RepairedStore is not { } store || store != node.Store.StoreId)
                 continue;
             NodeHealer healer = healers.For(node);
@@ -96,5 +96,5 @@ internal sealed partial class HealingRecorder(
 /// <summary>The facts that determine whether a node's disks can be replaced.</summary>
 /// <param name="Store">The id of the node's store when this state was read.</param>
 /// <param name="Owned">The number of shards that the node owns.</param>
-/// <param name="Outgoing">The number of its former shards that other nodes of this process are still receiving.</param>
+/// <param name="Outgoing">The number of shards that are still moving from this node to other nodes of this process.</param>
 internal sealed record NodeCondition(Guid Store, int Owned, int Outgoing, bool LacksSlivers);

@@ -161,7 +161,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     }
 
     /// <summary>
-    /// Records a node's condition, unless the node's store has changed in the meantime. The next <see cref="Save"/> persists the change.
+    /// Records a node's condition, unless the condition describes a store that has since been replaced. Call <see cref="Save"/> to persist
+    /// the record.
     /// </summary>
     public void RecordNode(string node, NodeCondition condition)
     {
@@ -172,8 +173,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             _record.Shards[node] = condition.Owned + condition.Outgoing;
             _record.Healing = condition.LacksSlivers ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
 
-            // When a node loses its store, it also loses the shards that it is handing to other nodes. The node therefore counts as
-            // rebuilding until those shards have moved.
+            // Keep the node marked as rebuilding until it has no shards left to transfer to other nodes. The data of those shards was lost
+            // along with the rest of its store.
             if (condition is { LacksSlivers: false, Outgoing: 0 })
                 _record.Rebuilding = [.. _record.Rebuilding.Except([node])];
         }
@@ -273,8 +274,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     private static string LabelOf(Disk disk) => $"{disk.Known.Id}\n";
 
     /// <summary>
-    /// Keeps a blank disk out of service at startup. <see cref="DiskSwaps"/> starts using the disk once enough shards on the other disks
-    /// are known to be complete.
+    /// Keeps a blank disk out of service at startup. <see cref="DiskSwaps"/> puts it into service later, after confirming that the other
+    /// disks hold enough complete shards.
     /// </summary>
     private void PostponeReplacement(KnownDisk known)
     {

@@ -11,16 +11,16 @@ using Walrus.Node.Healing;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Tracks a node's rebuild, which lasts from a loss of data until the node has all its slivers again. The later stages of a rebuild look
-/// like routine healing, so this class remembers which nodes have lost data.
+/// Tracks the progress of nodes that are rebuilding their slivers after a data loss. This class remembers which nodes lost data, because
+/// the later stages of a rebuild look like routine healing.
 /// </summary>
 internal sealed class RebuildMonitor(
     ProcessParts parts, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees)
 {
     private readonly Lock _lock = new();
 
-    // The nodes that are recovering from data loss. The set is initialized from the saved DiskRecord, because a node cannot report a loss
-    // right after startup. The node must first examine its store.
+    // The nodes that are recovering from data loss. At startup, the names come from the saved DiskRecord, because a node cannot report a
+    // loss until it has examined its store.
     private readonly HashSet<string> _afterLoss =
         [.. from node in nodes.All where parts.Disks?.IsHealing(node.Name) == true select node.Name];
 
@@ -51,8 +51,8 @@ internal sealed class RebuildMonitor(
             return null;
         lock (_lock)
         {
-            // Read the store's id before the cursor. The node writes them in the opposite order, so a new id always comes with a new
-            // cursor.
+            // Read RepairedStore first, and the cursor second. The node writes them in the opposite order, so this code never sees a new
+            // store id with an old cursor.
             Guid? examined = node.Shards.RepairedStore;
             RepairCursor cursor = healers.For(node).Repair.Cursor;
             bool isCurrent = examined == node.Store.StoreId, waits = WaitsForShards(node);

@@ -4,8 +4,8 @@ using Walrus.Hosting.Disks;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Describes a resource that a disk has run out of. The operating system's error does not distinguish a lack of inodes from a lack of
-/// space.
+/// Describes what a disk has run out of: space, inodes or quota. The operating system's error alone would mislead, because it reports a
+/// lack of inodes as a lack of space.
 /// </summary>
 /// <param name="Predicate">The text that follows the disk's name in a message, such as "is full".</param>
 /// <param name="Remedy">The advice for the operator, without a final period.</param>

@@ -25,8 +25,8 @@ internal sealed class NodeAddresses(
 
     private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // The nodes that StartAsync leaves for StepAsync to check. StartAsync can wait for StepAsync without a deadlock, because the job runner
-    // has already started.
+    // Passes the nodes that still need checking from StartAsync to StepAsync. The job runner starts before StartAsync is called, so
+    // StartAsync can wait for StepAsync without a deadlock.
     private readonly TaskCompletionSource<HostedNode[]> _later = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HostedNode[]? _pending;
     private bool _mustCatchUp = true;
@@ -55,8 +55,8 @@ internal sealed class NodeAddresses(
         HostedNode[] later = await _later.Task.WaitAsync(cancellationToken);
         if (_mustCatchUp && later is not [])
             await replica.WaitUntilCurrentAsync(cancellationToken);
-        // If a node is not on the ledger yet, ignore its configured URL. The node keeps the URL that the operator gives when registering
-        // it.
+        // Ignore the configured URL of a node that is not on the ledger yet. The operator will supply a URL when registering the node, and
+        // that URL must not be overwritten.
         _pending ??= [.. later.Select(hosted => Find(hosted) is null ? hosted with { IsUrlGiven = false } : hosted)];
         HostedNode[] known = [.. _pending.Where(hosted => Find(hosted) is not null)];
         bool[] isRecorded = await Task.WhenAll(known.Select(hosted => TryRegisterAsync(hosted, cancellationToken)));

@@ -30,7 +30,9 @@ internal static class DeclaredKeyOptions
         return keys;
     }
 
-    /// <summary>Throws if a declared key has the same id as the root key. Call this after <c>buckets.key</c> has been read.</summary>
+    /// <summary>
+    /// Throws if an access key in the configuration has the same id as the root key. Call this after <c>buckets.key</c> has been read.
+    /// </summary>
     public static void RefuseRootId(S3Setup setup)
     {
         if (setup.Settings.Keys.FirstOrDefault(key => key.AccessKey == setup.RootKey.AccessKey) is { } repeated)

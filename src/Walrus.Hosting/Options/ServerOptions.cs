@@ -242,7 +242,8 @@ public sealed record ServerOptions
     internal bool DisksWereReplaced { get; init; }
 
     /// <summary>
-    /// Whether to store the keys on the disks, with one secret share per disk. Null keeps the behavior of the previous start.
+    /// Whether to split the server's keys into secret shares and store one share on each disk. If null, the server keeps the setting from
+    /// its last run.
     /// </summary>
     internal bool? KeysOnDisks { get; init; }
 

@@ -19,7 +19,8 @@ internal sealed record DiskUser(string Name, string Folder, bool IsNode = false)
 }
 
 /// <summary>
-/// Reports the free space on each file system that this process writes to. Each disk is named after the first component that uses it.
+/// Reports the free space on each file system that this process writes to. The report labels each file system with the name of the first
+/// component that uses it.
 /// </summary>
 /// <param name="users">The components whose folders are not listed in <c>--disks</c>.</param>
 internal sealed class DiskOutlook(DiskUser[] users, ProcessDisks? listed, LedgerReplica replica, NetworkClock clock)

@@ -18,8 +18,8 @@ internal sealed partial class LedgerScrub(
     ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthRegistry registry, ILogger<LedgerScrub> logger,
     ILedgerBookmark? note = null) : IJob
 {
-    // The format version of the saved progress. Progress without a version comes from a release that did not detect failed disk flushes.
-    // Such progress is ignored, so that a new pass starts immediately.
+    // The format version of the note that records the scrub's progress. A note without a version is ignored, so a new pass starts
+    // immediately. The release that wrote such notes did not detect failed disk flushes.
     private const byte NoteVersion = 1;
     private const int NoteLength = 2 * sizeof(ulong) + 1;
 

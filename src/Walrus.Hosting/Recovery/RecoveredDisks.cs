@@ -4,14 +4,14 @@ using Walrus.Hosting.Disks;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>
-/// Updates the disk paths in a restored <c>DiskRecord</c>. The server needs that record to detect lost disks, and to tell which capacity
-/// votes it cast automatically.
+/// Updates the disk paths in a restored <c>DiskRecord</c>. The server needs that record to detect lost disks, and to distinguish its
+/// automatic votes on capacity from the operator's votes.
 /// </summary>
 internal static class RecoveredDisks
 {
     /// <summary>
-    /// Returns a copy of the record in which each disk has its current folder. Paths are never taken from the old record, because a trial
-    /// restore must not touch the real server's disks.
+    /// Returns a copy of the <c>DiskRecord</c> with each disk's current path. The saved paths are ignored, because a restore that is run as
+    /// a test must not touch the live server's disks.
     /// </summary>
     public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {

@@ -11,8 +11,8 @@ namespace Walrus.Hosting.Recovery;
 internal static class RecoveredKeys
 {
     /// <summary>
-    /// Rebuilds the keys from the key shares on the disks, and adds the keys from the archive, if there is one. The result may be empty if
-    /// the server already has a cluster secret, a seed or key files.
+    /// Rebuilds the keys from the key shares on the disks, and adds the keys from the backup archive if one is given. Finding no keys is an
+    /// error unless the server already has a cluster secret, a seed or key files.
     /// </summary>
     /// <exception cref="BackupException">No keys were found, or the archive is from another network.</exception>
     public static async Task<KeyFiles> FindAsync(ServerOptions options, string network, BackupArchive? archive, ProgressLog progress)
@@ -34,8 +34,8 @@ internal static class RecoveredKeys
     }
 
     /// <summary>
-    /// If a key file has several versions, chooses the one that was last used on the ledger. The file alone cannot show which is right,
-    /// because a key with a flipped bit still looks valid.
+    /// If the copies of a key file differ, chooses the key that was used most recently on the ledger. The files alone cannot show which
+    /// copy is damaged, because a key with a flipped bit still looks valid.
     /// </summary>
     public static async Task ChooseAsync(KeyFiles keys, StoredCopy ledger, ProgressLog progress, CancellationToken cancellationToken)
     {

@@ -35,7 +35,8 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
     }
 
     /// <summary>
-    /// Throws unless <c>disk.id</c> has the expected id, so that nothing is written below an empty mount point or onto another disk.
+    /// Throws unless the <c>disk.id</c> file contains the expected id. This prevents writes when the disk is not mounted, or when another
+    /// disk is mounted in its place.
     /// </summary>
     public void RequireMounted()
     {
@@ -44,8 +45,8 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
     }
 
     /// <summary>
-    /// Throws if the disk has too little free space for the given number of bytes. Each disk has a reserve of free space that new blobs may
-    /// not use. Half of that reserve is always left for deletions.
+    /// Throws if the given number of bytes does not fit on the disk. Each disk has a reserve of free space that new blobs may not use.
+    /// Recovery copies must always leave half of that reserve free, because deleting blobs needs space.
     /// </summary>
     /// <param name="mayUseReserve">
     /// Whether the other half of the reserve may be used. Pass true when updating the journal or S3 catalog of an existing copy.

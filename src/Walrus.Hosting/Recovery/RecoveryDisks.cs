@@ -37,7 +37,8 @@ internal sealed class RecoveryDisks
     public bool AreEnough => _options.IsCluster || Devices >= DevicesForPromise;
 
     /// <summary>
-    /// Whether any slivers are on the data folder's device and would be lost with it. Slivers that are still being moved away count too.
+    /// Whether any slivers are on the same device as the data folder, so that one failure would destroy both. This includes slivers that
+    /// are still being moved off that device.
     /// </summary>
     public bool HasSliversBesideData =>
         _disks?.All.Any(disk => disk.Mount?.Disk == _data.Device && disk.Tenants.Exists(static tenant => tenant.IsInService)) ?? true;

@@ -34,8 +34,8 @@ internal sealed class RecoveryStatus(
     private bool AreKeysSafe => Shares >= RecoveryBody.SharesNeeded || options.Seed is not null;
 
     /// <summary>
-    /// Returns the recovery status. Returns null if the committee agrees on blocks by consensus, because the other operators then have the
-    /// ledger too.
+    /// Returns the recovery status, or null if the network uses consensus. In such a network, the other operators have their own copies of
+    /// the ledger.
     /// </summary>
     public RecoveryBody? Describe()
     {

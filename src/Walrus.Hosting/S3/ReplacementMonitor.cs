@@ -50,7 +50,7 @@ internal sealed class ReplacementMonitor : IJob
     }
 
     /// <summary>
-    /// Returns whether a node has finished its repair. If the repair's plan lists no owned shards, the repair has not started yet.
+    /// Returns whether a node has finished its repair. An empty <c>Plan.Owned</c> means that the repair has not started yet.
     /// </summary>
     private bool HasHealed(LocalNode node) => _healers.For(node).Repair is { Plan.Owned.IsEmpty: false, IsComplete: true, Cursor.Left: 0 };
 }

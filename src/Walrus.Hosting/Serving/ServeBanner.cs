@@ -30,8 +30,8 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
 
     public bool IsJson { get; init; }
 
-    /// <param name="S3">Null if S3 cannot run.</param>
-    /// <param name="SignIn">The login link, unless it is hidden or there is none.</param>
+    /// <param name="S3">The address of S3, or null if S3 cannot run.</param>
+    /// <param name="SignIn">The dashboard's sign-in link, or null if the link is hidden or does not exist.</param>
     /// <param name="Certificate">The file of a self-signed certificate.</param>
     private sealed record Summary(
         string? S3, string Dashboard, string? SignIn, string? Certificate, string Data, string Encoding, ulong UsableBytes, int Disks,
@@ -110,7 +110,8 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
     }
 
     /// <summary>
-    /// Returns an IPv4 address of this machine. To skip container bridges, prefers an interface that has an IP gateway (a router).
+    /// Returns an IPv4 address of this machine. Network interfaces with a default gateway are preferred, because container bridges usually
+    /// have none.
     /// </summary>
     private static IPAddress FindOwnAddress() => NetworkInterface.GetAllNetworkInterfaces()
         .Where(static card => card.OperationalStatus != OperationalStatus.Down)

@@ -117,8 +117,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             throw new OptionException($"There is no folder {missing}. {advice}");
         }
 
-        // If /mnt/disk3 is not mounted, it is an ordinary folder on the file system that holds /mnt. So a disk is probably not mounted if
-        // its file system contains another disk's mount point.
+        // A disk is probably not mounted if another disk's mount point lies within its file system. For example, an unmounted /mnt/disk3 is
+        // an ordinary folder on the file system of /mnt, which also contains the mount point /mnt/disk1.
         Mount[] mounts = Array.ConvertAll(disks, Mount.Of);
         foreach ((string disk, Mount mount) in disks.Zip(mounts))
         {
@@ -157,8 +157,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
-        // Skip the mount check if a disk has a recovery copy. The server then already exists, but has lost its data folder. Startup reports
-        // that loss later, with better advice than this check gives.
+        // Check the mounts only for a new server. If there are no saved settings but a disk has a recovery copy, an existing server has
+        // lost its data folder. A later startup check reports that loss, and gives better advice than the mount check would.
         if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)
@@ -207,7 +207,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         AddMissing([new("nodes", $"{Math.Min(settings.Disks.Length, OptionTable.MaxNodes)}")]);
         AddMissing([new("s3-encoding", OptionTable.Nodes.From(configuration) >= NodesForCompact ? "compact" : "full")]);
 
-        // The value of --disks is split at commas, but a path may contain one. So use a placeholder, and let the caller set the real disks.
+        // Set --disks to a placeholder, and let the caller set the real disks. The option is split at commas, which would break any path
+        // that contains a comma.
         configuration.AddInMemoryCollection(ToKeys([new("data", folder.Root), new("disks", folder.Root)]));
 
         // Per-bucket metrics reveal bucket names. Enable them by default only on a private gateway, where metrics require sign-in.

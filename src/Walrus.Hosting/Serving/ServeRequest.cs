@@ -2,7 +2,7 @@ namespace Walrus.Hosting.Serving;
 
 /// <summary>The arguments of a <c>walrus serve</c> command.</summary>
 /// <param name="Disks">The disk paths as the operator typed them. If there are none, the saved paths are used.</param>
-/// <param name="Options">The server options, by their names without dashes.</param>
+/// <param name="Options">The server options. Each key is an option's name without the leading dashes.</param>
 internal sealed record ServeRequest(string[] Disks, IReadOnlyDictionary<string, string> Options)
 {
     /// <summary>The value of <c>--self-signed</c>.</summary>

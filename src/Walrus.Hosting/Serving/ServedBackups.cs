@@ -14,7 +14,8 @@ namespace Walrus.Hosting.Serving;
 internal static class ServedBackups
 {
     /// <summary>
-    /// Reads the options. For a <c>walrus serve</c> server, fills in the data folder and the disks if they are not given.
+    /// Reads the server's options from the configuration. If the server was set up by <c>walrus serve</c>, fills in its data folder and
+    /// disks unless the configuration names them.
     /// </summary>
     public static ServerOptions ReadOptions(IConfiguration configuration)
     {
@@ -35,7 +36,8 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Requires <c>--disks</c> when a lost data folder is restored. The disks may hold a newer ledger than the backup does.
+    /// Throws if a lost data folder is being restored without <c>--disks</c>. The option is required because the disks may hold a newer
+    /// ledger than the backup.
     /// </summary>
     public static void RequireDisks(ServerOptions options, KeyFiles keys)
     {
@@ -49,8 +51,9 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Restores the settings if the data folder has none. Existing settings are kept, because the backup may list disks that are gone.
-    /// <c>--disks</c> always replaces the list of disks.
+    /// Restores the server's settings from the backup, unless the data folder already has settings. Existing settings take priority,
+    /// because the backup may list disks that are gone. If <c>--disks</c> is given, it replaces the list of disks in whichever settings are
+    /// used.
     /// </summary>
     /// <remarks>
     /// Restoring a ledger without <c>--disks</c> is a trial restore. It writes no settings, so that it never uses the real server's disks.
@@ -67,7 +70,8 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Whether this is a trial restore. A trial does not restore the settings, so <c>walrus serve</c> will not start the restored server.
+    /// Returns whether the restore was only for practice: the backup has settings for <c>walrus serve</c>, but they were not restored.
+    /// Without them, that command will not start the restored server.
     /// </summary>
     public static bool IsDrill(ServerOptions options, KeyFiles keys) =>
         keys.ContainsKey(ServedFolder.SettingsName) && FindStartCommand(options) is null;

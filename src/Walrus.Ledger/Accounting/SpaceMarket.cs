@@ -10,8 +10,8 @@ namespace Walrus.Ledger.Accounting;
 internal static class SpaceMarket
 {
     /// <summary>
-    /// Returns the number of bytes that may be sold for an epoch. The current capacity also applies to future epochs. If a member is about
-    /// to leave the committee, the result is also limited to the next committee's capacity.
+    /// Returns the number of bytes that may be sold for each current or future epoch. This is normally the current capacity. If a member is
+    /// about to leave the committee, it is the smaller of the current capacity and the next committee's capacity.
     /// </summary>
     public static ulong Capacity(LedgerState state)
     {

@@ -22,8 +22,8 @@ internal enum KeepReason
 internal sealed record KeptNode(ObjectId Node, int Shards, KeepReason Reason, ObjectId Receiver);
 
 /// <summary>
-/// Lets an absent or suspended member keep its shards for as long as moving them would do harm (control plane 4.11). The member earns no
-/// rewards during that time.
+/// Lets an absent or suspended committee member keep its shards while other nodes cannot safely take them over (control plane 4.11). The
+/// member earns no rewards during that time.
 /// </summary>
 internal static class KeepingRules
 {
@@ -31,8 +31,8 @@ internal static class KeepingRules
         state.IsActive(Feature.KeptShards) && state.IsActive(Feature.OpenNetwork) && !state.OrdersByCommittee;
 
     /// <summary>
-    /// Returns the absent or suspended members that would keep their shards if a committee were selected now. Members are evaluated one at
-    /// a time, so that the shards of two members are never assigned to the same free space.
+    /// Returns the absent or suspended members that would keep their shards if a committee were selected now. A member's shards can move
+    /// only if other nodes have space for them. Members are evaluated one at a time, so that this space is not counted twice.
     /// </summary>
     public static IReadOnlyList<KeptNode> FindKept(LedgerState state, ActiveSet candidates)
     {
@@ -70,8 +70,8 @@ internal static class KeepingRules
         Apply(state) && (state.Attendance.Value.Absent.Contains(node) || (isFailing && state.Challenge.Value.Failing.Contains(node)));
 
     /// <summary>
-    /// Lists the absent or suspended members, ordered by id. Each may keep one shard more than its stake entitles it to. Without this
-    /// margin, it could lose a shard just because rewards slowly increase the other members' stakes.
+    /// Lists the absent or suspended committee members, ordered by id. Each may keep the shards that its stake earns, plus one. Without
+    /// this margin, a member could lose a shard just because rewards slowly increase the other members' stakes.
     /// </summary>
     private static ShardTarget[] ListExcluded(LedgerState state, Committee seated, ActiveSet candidates)
     {
@@ -106,15 +106,15 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // Some of the nodes that would receive shards may lack space. Ignore them if they would hold only a few shards in total. Otherwise,
-        // anyone could stop shards from moving by staking a little on a tiny node.
+        // Nodes that lack space for their new shards block the move only if they would hold more than a few shards in total. Without this
+        // threshold, anyone could block the move by staking a little on a tiny node.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }
 
     /// <summary>
-    /// Returns the space that has been sold, plus a margin for uploads that arrive while shards move. The margin shrinks as the network
-    /// fills, so that a dead node can still be replaced by a node of the same size.
+    /// Returns the sold space plus a margin for uploads that arrive while shards move. The margin shrinks as the network fills. Otherwise,
+    /// a nearly full network could not replace a dead node with one of the same size.
     /// </summary>
     private static ulong CapacityNeeded(LedgerState state)
     {

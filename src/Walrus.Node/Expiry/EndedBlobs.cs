@@ -7,9 +7,10 @@ using Walrus.Ledger;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// The only place where a node deletes a blob. A deletion waits until no storage challenge can need the blob and the
-/// <see cref="IErasureGate"/> allows it. If other operators order the ledger, <see cref="LedgerRetention"/> must allow it too. The queue of
-/// delayed deletions is only in memory. After a restart, the node finds those blobs again in its store's index.
+/// Handles all of a node's blob deletions. A blob is kept while a storage challenge may need it. Each deletion requires approval from
+/// <see cref="IErasureGate"/>. If other operators produce the ledger's blocks, it also requires approval from
+/// <see cref="LedgerRetention"/>. Pending deletions are queued only in memory, so a restarted node rebuilds the queue from its store's
+/// index.
 /// </summary>
 internal static class EndedBlobs
 {

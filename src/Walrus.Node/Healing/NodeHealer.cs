@@ -297,7 +297,8 @@ public sealed partial class NodeHealer(
         }
         finally
         {
-            // Update a shard's row in the shard table only if the row and the store disagree on whether this blob is missing.
+            // The shard table lists the blobs that each shard is missing. Recheck a shard only if the table and the store disagree about
+            // this blob.
             ShardIndex[] listed = node.Shards.Lacking(blob);
             ShardIndex[] lacking = IsCertified(blob) ? node.Store.ListIncompleteShards(replica, blob, committees.ShardsOf(node.Name)) : [];
             foreach (ShardIndex shard in listed.Except(lacking).Concat(lacking.Except(listed)))

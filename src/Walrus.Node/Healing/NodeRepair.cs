@@ -13,8 +13,8 @@ using Walrus.Node.Lifecycle;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Maintains a node's <see cref="RepairCursor"/>. After a disk loss, downtime or a new shard assignment, the node may lack some blobs, so
-/// this class checks those blobs in background passes. It is thread-safe, but only <c>NodeFollower</c> may call <c>Enter</c>,
+/// Checks in the background for blobs that a node may lack after a disk loss, downtime or a new shard assignment. The node's
+/// <see cref="RepairCursor"/> records the progress. This class is thread-safe, but only <c>NodeFollower</c> may call <c>Enter</c>,
 /// <c>StartOver</c> and <c>MovePast</c>.
 /// </summary>
 internal sealed partial class NodeRepair(
@@ -63,10 +63,7 @@ internal sealed partial class NodeRepair(
     /// <summary>Whether the node holds everything that an attestation covers. Individual missed uploads are ignored.</summary>
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
-    /// <summary>
-    /// Whether a full or failing disk prevents the node from storing its new shards. The result is always false unless the node still has
-    /// most of its data.
-    /// </summary>
+    /// <summary>Whether the node still has most of its data, but cannot store its new shards because a disk is full or failing.</summary>
     public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
         && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count
         && node.DiskFailure is not null

@@ -70,8 +70,8 @@ internal sealed partial class NodeScrubs(
         part.Scrub.Failure is { } cause ? $"The scrub of node {part.Node.Name} failed: {cause}" : null;
 
     /// <summary>
-    /// Queues blobs for healing if a read has found them damaged. Also starts a scrub for the other nodes on the same disk, because their
-    /// data is probably damaged too.
+    /// Queues the damaged blobs that reads have found, so that they are healed. Also starts a scrub of the other nodes on the same disk,
+    /// because the damage probably extends to their data.
     /// </summary>
     private void QueueDamaged(ScrubbedPart damaged)
     {

@@ -5,17 +5,17 @@ using Walrus.Storage.Disks;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Prevents a hung disk from using up the <see cref="RepairBudget"/> that all nodes share. A repair step that waits for a stalled disk
-/// releases its share of the budget, but keeps its buffers. To limit that memory, the nodes on that disk start no new steps until the
-/// stalled steps have ended. This class is thread-safe.
+/// Prevents a stalled disk from using up the <see cref="RepairBudget"/> that all nodes share. A repair step that is stuck on such a disk
+/// releases its share of the budget, but still holds its buffers. To keep those buffers from piling up, the disk's nodes start no new steps
+/// until the stuck ones have ended. This class is thread-safe.
 /// </summary>
 internal sealed class StalledDisks(TimeProvider time)
 {
     private static readonly TimeSpan SlowCall = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);
 
-    // Counts the repair steps that are still running on each disk after it stalled. These steps have already released their share of the
-    // repair budget.
+    // For each disk, the number of repair steps that stalled on it and have not ended yet. These steps have already released their share of
+    // the repair budget.
     private readonly ConcurrentDictionary<DiskStore, int> _leftSteps = new();
 
     /// <summary>
@@ -24,7 +24,7 @@ internal sealed class StalledDisks(TimeProvider time)
     /// </summary>
     public bool Affect(LocalNode node) => DisksOf(node).Any(disk => IsSlow(disk) || _leftSteps.GetValueOrDefault(disk) > 0);
 
-    /// <summary>Waits until the node may start a step. Do not call this while holding a share of the budget.</summary>
+    /// <summary>Waits until the node may start a repair step. Do not call this while holding a share of the <c>RepairBudget</c>.</summary>
     /// <exception cref="IOException">A disk of the node is hung.</exception>
     public async Task WaitAsync(LocalNode node)
     {

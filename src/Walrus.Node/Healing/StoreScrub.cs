@@ -80,8 +80,8 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
 
     private async Task<ScrubReport?> AdvanceAsync(ScrubCallbacks callbacks, CancellationToken cancellationToken)
     {
-        // Update _knownErrors only at the start of a pass, so that a new error during the pass triggers another pass. The error may be in a
-        // segment that the current pass has already checked.
+        // An error that occurs during a pass must trigger another pass, because it may be in a segment that was already checked. So update
+        // _knownErrors only when a pass starts.
         if (Cursor.Pass is null)
             (_cursor, _isRequested, _knownErrors) = (Cursor with { Pass = new ScrubPass() }, false, SegmentsWithErrors);
         ScrubPass pass = await _walk.StepAsync(Cursor.Pass!, callbacks, cancellationToken);

@@ -8,7 +8,8 @@ namespace Walrus.Node.Http;
 internal interface IListingNode
 {
     /// <summary>
-    /// Lists the blob's slivers in all shards, including shards that the node no longer owns. Damaged slivers are omitted once detected.
+    /// Lists the slivers that the node stores for a blob, even in shards that the node no longer owns. Omits slivers that are known to be
+    /// damaged.
     /// </summary>
     SliverInventory ListSlivers(BlobId blob);
 }

@@ -50,8 +50,8 @@ internal sealed partial class FollowedLedger(
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>
-    /// Saves the latest block header as the node's bookmark. Blocks that affect no slivers are skipped, so that idle disks stay idle.
-    /// Routine saves happen at most once per <c>Interval</c>, unless <paramref name="now"/> is set.
+    /// Saves the latest block header as the node's bookmark. Routine saves happen at most once per <c>Interval</c>. They skip blocks that
+    /// affect no slivers, so that idle disks stay idle. Set <paramref name="now"/> to force a save.
     /// </summary>
     public async Task KeepAsync(bool now = false)
     {

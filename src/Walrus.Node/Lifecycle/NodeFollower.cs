@@ -101,9 +101,9 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Returns whether the node may report that it is ready for the epoch although its new shards do not fit on its disk. Without the
-    /// report, the epoch might never end, and the shards can be reassigned only after it ends. Always returns false in a network of
-    /// independent operators, because they rely on the report being true.
+    /// Returns true if the node may report that it is ready for the epoch, even though its new shards do not fit on its disk. Those shards
+    /// can be reassigned only after the epoch ends, and the epoch might never end without the report. Always returns false in a network of
+    /// independent operators, because they rely on truthful reports.
     /// </summary>
     private bool MayAttestWithoutGainedShards() => _repair.CannotTakeGainedShards && !HasOtherStore() && !replica.OrdersByCommittee;
 

@@ -87,8 +87,7 @@ internal sealed partial class NodeProblems(
             registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
     }
 
-    // If no disk is in service, the message says only that the node needs a working disk. It gives no cause or remedy, because the failed
-    // disk is reported as a separate problem.
+    // The message for a node without a working disk gives no cause or remedy, because the failed disk is reported as a separate problem.
     private static string? FindUploadProblem(LocalNode node) => node switch
     {
         { Store: MultiDiskStore { Disks.InService: [] } } => "refuses uploads until it has a working disk.",
@@ -109,7 +108,8 @@ internal sealed partial class NodeProblems(
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
 
-        // Do not report a member that is only suspended. The operator may have repaired it already, and the suspension ends by itself.
+        // Do not report a committee member just because it is suspended. Its operator may already have fixed the cause, and the suspension
+        // ends automatically.
         if (machine.CurrentCommittee.Find(node.Id) is not null && !machine.IsAbsent(node.Id))
             return null;
         CommitteeStanding standing = CommitteeStanding.Of(machine, node);

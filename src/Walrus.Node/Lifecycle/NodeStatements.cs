@@ -60,8 +60,8 @@ internal sealed partial class NodeStatements(
     private bool IsLocal(StorageNode node) => node.Name == local.Name && node.Account == local.Account.Address;
 
     /// <summary>
-    /// Sends a transaction that corrects the node's record on the ledger. Returns the transaction's effects, or null if no transaction was
-    /// applied. In either case, the next call to <c>StepAsync</c> checks the record again.
+    /// Sends a transaction that corrects the node's record on the ledger. Returns the transaction's effects, or null if it was not sent or
+    /// was refused. This method does not retry, because <c>StepAsync</c> checks the record again.
     /// </summary>
     private async Task<TransactionEffects?> SendAsync(ObjectId id, CancellationToken stopping)
     {
@@ -109,8 +109,9 @@ internal sealed partial class NodeStatements(
     }
 
     /// <summary>
-    /// Returns whether an expelled node should rejoin, for example after its disk was replaced. This is needed only on networks without
-    /// <see cref="Feature.OpenNetwork"/>. Nodes without <c>--disks</c> stay expelled, because tests rely on that.
+    /// Returns whether an expelled node should ask to rejoin the committee, for example after its disk was replaced. Always returns false
+    /// if <see cref="Feature.OpenNetwork"/> is active. Only nodes that use <c>--disks</c> ask, because tests expect other nodes to stay
+    /// expelled.
     /// </summary>
     private bool WasExpelledFromDisks(LedgerMachine machine, ObjectId id) => local.Store is MultiDiskStore && machine.CouldRejoin(id);
 

@@ -42,8 +42,8 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     }
 
     /// <summary>
-    /// Reads the same range of several slivers, and returns whether each read succeeded. If a range cannot be read, the whole sliver is
-    /// read instead, which either succeeds or detects the damage.
+    /// Reads the same byte range from several slivers, and returns whether each read succeeded. If a read fails, falls back to reading that
+    /// whole sliver. The fallback either supplies the range or detects that the sliver is damaged.
     /// </summary>
     public async ValueTask<bool[]> ReadPartsAsync(
         IPartialReads store, SliverKey[] keys, int offset, Memory<byte>[] targets, CancellationToken cancellationToken)
@@ -54,7 +54,8 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
             if (isRead[i] || !(node.Store.FindSliverLength(keys[i]) >= offset + targets[i].Length))
                 continue;
 
-            // Do not cancel this read. A failing disk is so slow that callers would give up before the damage is detected.
+            // Ignore cancellation, so that this read can detect a damaged sliver. A failing disk is so slow that callers would cancel the
+            // read before it finishes.
             using IMemoryOwner<byte>? whole = await ReadAsync(keys[i], CancellationToken.None);
             whole?.Memory.Slice(offset, targets[i].Length).CopyTo(targets[i]);
             isRead[i] = whole is not null;

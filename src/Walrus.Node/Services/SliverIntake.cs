@@ -170,8 +170,8 @@ internal sealed partial class SliverIntake
     }
 
     /// <summary>
-    /// Returns how many primary slivers to keep in the page cache. Only the first ones are cached, because they contain the blob's original
-    /// bytes.
+    /// Returns how many primary slivers to keep in the page cache, counting from sliver 0. Only the leading slivers are worth caching,
+    /// because they contain the blob's unencoded bytes.
     /// </summary>
     private int CountCachedSlivers(BlobId blob, SliverBundle bundle)
     {

@@ -341,8 +341,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     }
 
     /// <summary>
-    /// Returns the node's unsigned confirmation, or null if the node refuses. After a refusal, the uploader retries over HTTP. That request
-    /// makes the node store any pending slivers, or report why it refused.
+    /// Returns the node's unsigned confirmation, or null if the node refuses. After a refusal, the uploader asks again over HTTP. Only then
+    /// does the node store any pending slivers or report the reason for refusing.
     /// </summary>
     private async Task<NodeConfirmation?> ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence)
     {

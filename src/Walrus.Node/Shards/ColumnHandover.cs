@@ -16,8 +16,8 @@ internal sealed class ColumnHandover
     public FormerShard[] Unconfirmed => [.. _shards.Values.Where(static shard => !shard.IsConfirmed)];
 
     /// <summary>
-    /// Whether the node must hand over newly lost shards in this epoch instead of the next. This happens if its disk was full when the
-    /// epoch began, because deleting those shards frees space.
+    /// Whether the node must hand over its newly reassigned shards in this epoch instead of the next. A node must do so if its disk was
+    /// full when the epoch began. It can then delete those shards sooner to free space.
     /// </summary>
     public bool IsUrgent { get; private set; }
 
@@ -28,7 +28,7 @@ internal sealed class ColumnHandover
     /// Updates the list of the node's former shards for a new epoch. Shards stay listed after their transfer, because the store may take a
     /// long time to free their space.
     /// </summary>
-    /// <param name="urgent">The lost shards that are handed over in this epoch instead of the next.</param>
+    /// <param name="urgent">The reassigned shards that the node must hand over in this epoch instead of the next.</param>
     public void Track(ShardPlan plan, ulong nextEventPosition, params IEnumerable<ShardIndex> urgent)
     {
         foreach (ShardIndex shard in _shards.Keys.Except(plan.Old))

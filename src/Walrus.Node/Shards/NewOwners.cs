@@ -8,8 +8,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Asks the new owners of a node's former shards whether those shards have arrived. The ledger does not show this, because an owner with a
-/// full disk attests even if it has not received its new shards (control plane 5.4).
+/// Checks whether the new owners of a node's former shards have received those shards. It asks the owners directly, because the ledger can
+/// be wrong: an owner with a full disk tells the ledger that it is ready even without its new shards (control plane 5.4).
 /// </summary>
 internal sealed partial class NewOwners(
     LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, ILogger<NewOwners> logger)
@@ -19,8 +19,9 @@ internal sealed partial class NewOwners(
     /// <summary>Returns the shards that their owners report as ready.</summary>
     public async Task<ShardIndex[]> ListArrivedAsync(IEnumerable<ShardIndex> shards)
     {
-        // Skip this check if the network has independent operators, because their nodes attest only after receiving all their shards. Also,
-        // a dishonest operator could give false answers to stop other nodes from deleting their old shards.
+        // Do not ask the new owners if the network has independent operators. In such a network, a node tells the ledger that it is ready
+        // only after receiving all its shards. Asking would also let a dishonest owner lie to stop other nodes from deleting their old
+        // shards.
         if (replica.OrdersByCommittee)
             return [.. shards];
         CommitteeSnapshot committee = committees.Current;

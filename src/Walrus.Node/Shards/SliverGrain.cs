@@ -33,9 +33,9 @@ internal interface IOwnShard : IGrainWithStringKey
 }
 
 /// <summary>
-/// One shard at one node. The grain queues damaged slivers for healing, answers storage challenges, and deletes the shard once a later
-/// owner has it. Its state is the shard's row in the <see cref="ShardTable"/>, and is not persisted. Sliver reads and writes do not go
-/// through the grain.
+/// Manages one shard on one node. The grain queues damaged slivers for healing, and answers storage challenges. It deletes the node's copy
+/// once a new owner has the shard. Its state is a row in the in-memory <see cref="ShardTable"/>. Slivers are read and written without the
+/// grain.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
 internal sealed class SliverGrain(
@@ -103,8 +103,8 @@ internal sealed class SliverGrain(
     }
 
     /// <summary>
-    /// Returns whether the node may delete this shard. The shard is kept until a later owner reports on the ledger that it is ready,
-    /// however long that takes (control plane 5.3).
+    /// Returns whether the node may delete its copy of this shard. It must wait, without a time limit, until a later owner of the shard
+    /// reports on the ledger that it has finished syncing (control plane 5.3).
     /// </summary>
     private bool MayDelete(Epoch restored)
     {

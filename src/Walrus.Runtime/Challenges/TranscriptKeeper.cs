@@ -64,7 +64,8 @@ public sealed partial class TranscriptKeeper(
     }
 
     /// <summary>
-    /// Collects the transcript when the development clock advances. Failures are only logged, so that they do not stop the clock.
+    /// Collects the storage challenge's transcript if it is due. Runs when the development clock advances. Failures are logged instead of
+    /// thrown, so that they do not stop the clock.
     /// </summary>
     internal async Task GatherAsync(CancellationToken cancellationToken)
     {

@@ -72,8 +72,8 @@ internal sealed class AccessKeys(S3Setup setup)
             Expires = order.Expires,
         };
 
-    // Releases before 1.4 would ignore the restrictions of an extended key. Such keys are therefore encrypted with a different purpose
-    // string, so that those releases cannot decrypt them.
+    // Extended keys are encrypted with their own purpose string, so that releases before 1.4 cannot decrypt them. An extended key has
+    // properties that those releases would ignore, such as a policy or an expiry time.
     private static string PurposeOf(string id, bool isExtended) => isExtended ? $"extended access key {id}" : $"access key {id}";
 
     private (S3KeyBody Key, string Secret) OpenExtended(StoredKey stored)

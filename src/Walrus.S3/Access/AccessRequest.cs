@@ -15,8 +15,8 @@ internal sealed record Caller(S3KeyBody? Key)
     public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
 
     /// <summary>
-    /// Returns the user that the caller acts as in a bucket, or null if the caller is anonymous there. If the key is limited to certain
-    /// buckets, the caller is anonymous in all other buckets.
+    /// Returns the caller's user name for the given bucket, or null if the caller is anonymous there. A caller is anonymous in every bucket
+    /// that its access key does not cover.
     /// </summary>
     public string? UserIn(Bucket bucket) => Key is { } key && key.Includes(bucket.Name) ? key.User : null;
 

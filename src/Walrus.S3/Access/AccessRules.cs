@@ -4,8 +4,9 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// Makes access decisions without any I/O. The access key's limits and policy are checked first, and then the Deny statements of the
-/// bucket's policy. After that, the caller must own the bucket or be allowed by its policy or by an ACL. All other requests are denied.
+/// Decides whether a request is allowed, without any I/O. First checks the access key's limits and policy, and then the bucket policy's
+/// Deny statements. A request that passes these checks is allowed only if the caller owns the bucket, or if the bucket policy or an ACL
+/// grants access.
 /// </summary>
 internal static class AccessRules
 {
@@ -47,8 +48,8 @@ internal static class AccessRules
             or { Action: S3Action.PutObjectAcl, Purpose: Purpose.GrantsNothing })
             return null;
 
-        // The following requests need no explicit Allow, but the policy can still deny them. As in MinIO, an upload may set tags. An event
-        // listener may subscribe to all buckets (the ListAllMyBuckets action), because its access to each bucket is checked later.
+        // These requests pass unless the policy explicitly denies them. Setting tags during an upload passes to match MinIO. Listening for
+        // the events of all buckets (ListAllMyBuckets) passes because access to each bucket is checked later.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
             or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };
         Effect? effect = policy.Evaluate(request);

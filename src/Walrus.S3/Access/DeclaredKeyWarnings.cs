@@ -5,7 +5,7 @@ using Walrus.Client.S3;
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// At startup, checks the policies of the access keys in the configuration. Logs a warning for each part that has no effect.
+/// At startup, checks the policies of the configured access keys. Logs a warning for each part of a policy that has no effect.
 /// </summary>
 internal sealed partial class DeclaredKeyWarnings(S3Setup setup, ILogger<DeclaredKeyWarnings> logger) : IHostedService
 {

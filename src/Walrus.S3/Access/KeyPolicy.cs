@@ -101,8 +101,8 @@ internal sealed class KeyPolicy
     public long StepsFor(AccessRequest request) => (request.Action.ConcernsObject() ? 1 : 2) * _cost.StepsFor(request);
 
     /// <summary>
-    /// Returns the action that MinIO lets a policy name in place of the given action. If there is no such substitute, returns the given
-    /// action.
+    /// Returns the substitute that MinIO accepts for the given action in a policy, such as ListBucket for ListBucketVersions. Returns the
+    /// action itself if it has no substitute.
     /// </summary>
     private static S3Action StandInFor(S3Action action, bool grants) => action switch
     {
@@ -123,7 +123,8 @@ internal sealed class KeyPolicy
 
     private static Statement ReadStatement(Dictionary<string, JsonElement> fields)
     {
-        // MinIO ignores the Principal element. Reject one that lists users, because ignoring it would grant more than the author meant.
+        // Reject a Principal element that lists users. Ignoring it, as MinIO does, would grant more access than the policy's author
+        // intended.
         bool hasPrincipal = fields.TryGetValue("Principal", out JsonElement principal);
         if (fields.ContainsKey("NotPrincipal") || (hasPrincipal && BucketPolicy.ReadUsers(principal).Any(static user => user != "*")))
             throw Malformed("A key's policy applies only to that key, so it cannot name users. Remove the Principal.");

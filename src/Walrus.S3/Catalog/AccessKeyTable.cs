@@ -8,9 +8,9 @@ internal static class AccessKeyTable
     public const string Columns = "k.name, k.owner, k.bucket, k.read_only, k.created, k.secret";
 
     /// <summary>
-    /// Marks an access key that uses a property introduced in release 1.4. The column <c>name</c> stores this prefix before the key's id. A
-    /// valid id never contains this character, so older releases cannot look up such a key. Those releases still keep the key's row in
-    /// their snapshots and backups.
+    /// Hides an access key from releases before 1.4 if the key has a property that they do not know. The <c>name</c> column holds this
+    /// prefix followed by the key's id. Older releases cannot look up that name, because a valid id never contains this character. They
+    /// still keep the key's row in their snapshots and backups.
     /// </summary>
     public const char ExtendedPrefix = '/';
 

@@ -133,8 +133,8 @@ internal static class BlobTable
     }
 
     /// <summary>
-    /// Allows the blobs of a failed write to be deleted immediately. Errors are suppressed, so that they do not hide the error of the
-    /// write. If the database is down, the periodic search for unused blobs finds the blobs later.
+    /// Marks the blobs that a failed write left behind, so that they can be deleted immediately. Ignores database errors, which would
+    /// otherwise hide why the write failed. The periodic search for unused blobs later finds any that were not marked.
     /// </summary>
     public static async Task AbandonAsync(this CatalogDatabase catalog, IEnumerable<Placement> blobs) =>
         await catalog.WriteAsync(db => db.ReleaseStraysAsync(blobs), CancellationToken.None)

@@ -41,8 +41,8 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
         if (compact.Count == 1)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
 
-        // Locking the new object would move the shared bytes to a new blob. The source bucket does not use Object Lock, so its backups do
-        // not expect that move and would break.
+        // The copy would share its bytes with the source object, and locking the copy would move those bytes to a new blob. That would
+        // break the source bucket's backups, which expect no such move in a bucket without Object Lock.
         if (compact.Contains((target, true)) && compact.Contains((source, false)))
             throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }

@@ -5,15 +5,15 @@ namespace Walrus.S3.Catalog;
 /// <para>Each line names a table, and says what one of its rows represents.</para>
 /// <code>
 /// bucket               bucket
-/// access_key           access key that is not in the configuration, with its sealed secret and any extended properties
+/// access_key           access key that is not in the configuration, with its encrypted secret and any extended properties
 /// bucket_setting       bucket with settings, as one JSON document
-/// object               key, with its headers and parts. A part is a list of ranges of extents.
+/// object               S3 object, with its headers and parts. A part is a list of ranges of extents.
 /// object_version       noncurrent version or delete marker
 /// version_lock         version in compliance mode, with its lock records and whether one is pending
 /// upload               multipart upload in progress
 /// part                 part that has arrived
-/// extent               run of bytes, with its references, its sealed key, and either the bytes or their place in a blob
-/// blob                 blob object of the account, with its live bytes, its encoding and its merges
+/// extent               run of bytes, with its references, its encrypted key, and either the bytes or their place in a blob
+/// blob                 blob object that S3 owns, with its live bytes, its encoding and its merge count
 /// change               change since the last snapshot, written by triggers
 /// state                the whole database
 /// migration            applied migration

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.S3.Catalog;
 
 /// <summary>Describes what still depends on a blob object that the catalog lists as unused.</summary>
-/// <param name="HasFiles">Whether the blob contains an extent of a version, of an uploaded part or of a lock record.</param>
+/// <param name="HasFiles">Whether the blob holds data for an object version, an uploaded part or a lock record.</param>
 /// <param name="IsNeededByBlobId">
 /// Whether another blob object has the same blob id and is needed by a file, a backup or the last snapshot.
 /// </param>
@@ -21,8 +21,8 @@ internal static class DeletableBlobs
     public const string CreateIndex = $"CREATE INDEX {Index} ON blob (blob_id) WHERE {MayNeedBytes}";
 
     /// <summary>
-    /// Marks unused blobs as <c>moved</c> if their files may have moved since the last snapshot. Earlier releases did not always set that
-    /// column.
+    /// Sets the <c>moved</c> column of each unused blob whose files may have moved to another blob since the last snapshot. Earlier
+    /// releases did not always set this column.
     /// </summary>
     public const string MarkUnknownMoves = $"""
         UPDATE blob SET moved = 1 WHERE {BlobTable.IsDead} AND id IN (SELECT row_id FROM change) AND EXISTS (
@@ -76,7 +76,7 @@ internal static class DeletableBlobs
         db.Execute($"UPDATE blob SET state = {Deleting} WHERE id {db.InList}", blobs);
 
     /// <summary>
-    /// Marks blobs as kept, and recounts their live bytes. These blobs were candidates for deletion, but are still needed. They continue to
+    /// Cancels the deletion of blobs that turned out to be needed, and recounts how many of their bytes are in use. The blobs continue to
     /// be renewed, and are checked again after another grace period.
     /// </summary>
     public static void KeepNeeded(this SqlSession db, long[] blobs)
@@ -90,13 +90,13 @@ internal static class DeletableBlobs
             blobs, db.Now);
 
         // Detach the empty blobs from their bucket, so that snapshots ignore them. These blobs are checked again after every grace period,
-        // and each check would otherwise cause a snapshot.
+        // and each check updates their rows. Those updates must not trigger new snapshots.
         db.Execute($"UPDATE blob SET bucket = {BlobTable.NoBucket} WHERE id {db.InList} AND live = 0", blobs);
     }
 
     /// <summary>
-    /// Finds unused blobs that the last snapshot does not need. Such a blob was unused before the snapshot, was created after it, or is
-    /// already being deleted. Only the oldest blobs are examined, because there may be millions.
+    /// Finds unused blobs that the last snapshot does not need. A blob qualifies if it became unused before the snapshot, if it is newer
+    /// than the snapshot, or if it is already being deleted. Only the oldest unused blobs are examined, because there may be millions.
     /// </summary>
     private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
         $"""

@@ -34,7 +34,7 @@ internal sealed class EventBatch(DateTimeOffset now, S3Settings settings)
     public void AddCreation(Bucket bucket, string name, ObjectSummary created, Dictionary<string, string> headers, EventOrigin origin) =>
         _changes.Add(new Change(bucket, name, created, IsNoncurrent: false, origin) { Headers = headers });
 
-    /// <summary>Adds the permanent deletion of a version or of a delete marker.</summary>
+    /// <summary>Adds an event that reports the permanent deletion of an object version or a delete marker.</summary>
     /// <param name="revealed">The older version that has become current, if any.</param>
     public void AddDeletion(Bucket bucket, ObjectSummary deleted, EventOrigin origin, StoredObject? revealed = null)
     {

@@ -79,14 +79,15 @@ internal static class HoldTable
         """;
 
     /// <summary>
-    /// Returns the number of the first active backup hold that was added after the catalog's restore, or 0 if there is none.
+    /// Finds the first active backup hold that was added after the catalog was restored. Returns the hold's number, or 0 if there is no
+    /// such hold.
     /// </summary>
     public static Task<long> FindHoldUnknownToBackupAsync(this SqlSession db) =>
         db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
 
     /// <summary>
-    /// Protects the given blobs with backup holds if S3 might otherwise delete them after its catalog is restored. Skips the blobs of
-    /// public buckets, because backups contain copies of their files. Call <see cref="ApplyHolds"/> afterwards.
+    /// Adds the given blobs to the backup holds, but only those that S3 might delete after a catalog restore. Blobs of public buckets need
+    /// no hold, because backups contain copies of their files. Call <see cref="ApplyHolds"/> afterwards.
     /// </summary>
     public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
     {

@@ -50,7 +50,8 @@ internal static class MovableBlobs
         db.Execute($"UPDATE blob SET touched = $2 WHERE id {db.InList} AND live > 0", blobs, db.Now);
 
     /// <summary>
-    /// Sets <c>moved</c> on the blobs that these extents are about to leave, because the last snapshot still needs those blobs.
+    /// Sets the <c>moved</c> flag on the blobs that hold these extents, before the extents move to other blobs. The flag protects the old
+    /// blobs from early deletion, because the last snapshot still needs them.
     /// </summary>
     public static async Task MarkMovedAsync(this SqlSession db, long[] extents)
     {

@@ -3,8 +3,8 @@ using Walrus.Core.Files;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// The file that holds the log of catalog changes after a restore from the disks. The restore writes the file, and the server loads it at
-/// the next start. The file is empty if no disk had a log.
+/// The file to which <c>walrus restore --from-disks</c> writes the recovered log of changes to S3's catalog. The server loads the file at
+/// its next start. The file is empty if no disk had a log.
 /// </summary>
 /// <param name="folder">S3's folder.</param>
 internal sealed class RecoveredNames(string folder)

@@ -31,8 +31,8 @@ internal static class SnapshotFormat
         WriteAsync(db, new GZipStream(destination, CompressionLevel.Fastest, leaveOpen: true), tables, onlyChanges ? 0 : null, progress);
 
     /// <summary>
-    /// Saves the rows that changed after <c>afterChange</c>, or all rows if <c>afterChange</c> is null. Changed rows consist mostly of
-    /// encrypted files, which do not compress. The output is therefore compressed only when all rows are saved.
+    /// Saves the rows that changed after <c>afterChange</c>, without compression. Such rows mostly hold encrypted files, which do not
+    /// compress. If <c>afterChange</c> is null, saves all rows and compresses them.
     /// </summary>
     public static Task SaveStepAsync(SqlSession db, Stream destination, long? afterChange, CancellationToken cancellationToken)
     {

@@ -16,14 +16,15 @@ internal static class SparseBlobs
 
     private const string LivePercent = "live * 100 / size";
 
-    // Excludes a blob if less than 1% of its bytes are deleted, because freeing one byte would require writing more than 99 bytes.
+    // A blob is worth rewriting only if at least 1% of its bytes are deleted. Below that, a rewrite would copy more than 99 bytes for each
+    // byte that it frees.
     private const string IsWasteful = "size * 99 - live * 100 >= 0 AND live > 0 AND state = 0 AND locked_epoch IS NULL";
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
-    // Matches a blob that a backup hold protects, if files may have been deleted from the blob since the oldest active hold began. That
-    // hold's backup still needs those files. Other protected blobs must be rewritten, or one hold after another would keep their unused
-    // space occupied forever. A hold's number is its start time in seconds.
+    // Matches a held blob from which files may have been deleted since the oldest active backup hold began. The backup still needs those
+    // files, so rewriting the blob can wait. Other held blobs must be rewritten. Otherwise, overlapping holds would prevent their unused
+    // space from ever being freed. A hold's number is its start time in seconds.
     private static readonly string HasHeldDeletions =
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 

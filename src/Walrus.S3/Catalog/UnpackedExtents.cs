@@ -29,8 +29,8 @@ internal static class UnpackedExtents
             : await db.FindAsync("SELECT object_id FROM unpacked LIMIT 1", static row => (ObjectId?)row.GetObjectId(0));
 
     /// <summary>
-    /// Lists the files whose bytes were copied from a blob into the database and are still stored there. Each result has the file's former
-    /// location in the blob.
+    /// Lists the files that were copied from the given blob into the database, and are still in the database. Each result gives the file's
+    /// former location in the blob.
     /// </summary>
     public static Task<List<Extent>> ListFormerExtentsAsync(this SqlSession db, ObjectId blob) => db.QueryAsync(
         $"""
@@ -42,8 +42,8 @@ internal static class UnpackedExtents
         ExtentTable.Reader.Read, blob);
 
     /// <summary>
-    /// Points the given files back to the blob that held them before the restore, unless that blob is being deleted. In either case,
-    /// removes the blob's rows from the <c>unpacked</c> table.
+    /// Links the given files to the blob that held them before the restore, unless that blob is being deleted. Always removes the blob's
+    /// rows from the <c>unpacked</c> table.
     /// </summary>
     public static async Task ReturnToBlobAsync(this SqlSession db, ObjectId blob, long[] extents)
     {

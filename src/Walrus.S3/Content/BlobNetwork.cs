@@ -67,9 +67,8 @@ internal sealed class BlobNetwork(
         uint lifetime = terms.LifetimeFor(blob.Plan.LockedEpoch);
         Epoch end = account.Epoch.Plus(lifetime);
 
-        // A new blob gets the maximum lifetime if it reuses a deleted blob's reservation. That is too long for a permanent blob, which
-        // cannot be deleted early. A permanent blob therefore reuses a reservation only on a retry, after an attempt has found the network
-        // full.
+        // A permanent blob reuses a deleted blob's reservation only on a retry, after an attempt has found the network full. Reusing a
+        // reservation gives the new blob the maximum lifetime. That wastes space, because a permanent blob cannot be deleted early.
         bool usesSpare = blob.Plan.LockedEpoch is null || isRetry;
         StoreRequest request = new()
         {

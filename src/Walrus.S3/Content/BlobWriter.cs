@@ -9,9 +9,9 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Checks that a new blob fits, frees space if necessary, and stores the blob. Each subclass frees space in its own way.
-/// <c>UploadWriter</c> moves files, <c>MoveWriter</c> takes a snapshot, and <c>CatalogSnapshots</c> only deletes blobs. Each one relies
-/// only on the subclasses after it in this list, which prevents recursion.
+/// Checks that a new blob fits, frees space if necessary, and stores the blob. To free space, <c>UploadWriter</c> moves files through
+/// <c>MoveWriter</c>, which may take a snapshot through <c>CatalogSnapshots</c>. That last subclass frees space only by deleting blobs, so
+/// the calls cannot recurse.
 /// </summary>
 internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, CompactStores compact)
 {

@@ -32,8 +32,8 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
                 held += committee.PairsOf(member, blob).Count(pair => subject.Axes.All(axis => answer.Contains(pair, axis)));
         }
 
-        // A blob with the full encoding is healthy if a quorum of the shards has it. A compact blob needs about a quorum just to be read,
-        // so it is healthy only if all shards have it.
+        // A blob with the full encoding is healthy if a quorum of the shards has it. A compact blob is healthy only if all shards have it,
+        // because merely reading it takes about two thirds of them.
         if (subject.IsCompact ? held == shards : ShardWeights.IsQuorum(held, shards))
             return null;
 
@@ -86,7 +86,8 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
         public Axis[] Axes { get; } = IsCompact ? [Axis.Primary] : [Axis.Primary, Axis.Secondary];
 
         /// <summary>
-        /// The nodes that have left the committee but may still have slivers. They are also queried when the blob is read.
+        /// The nodes that have left the committee but may still have slivers. Their slivers count as available, because readers also query
+        /// these nodes.
         /// </summary>
         public IEnumerable<CommitteeMember> FormerHolders =>
             (Committee.Fallback?.Members ?? []).Concat(IsCompact ? Committee.FormerMembers : [])

@@ -47,8 +47,8 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     public bool MakesPack { get => field || Encoding == BucketEncoding.Compact; init; }
 
     /// <summary>
-    /// Whether moving the files uses more space than it frees. This happens if they change to the full encoding, or if their old blob must
-    /// be kept for a backup.
+    /// Whether this write moves existing files and uses more space than it frees. This happens if the files are converted to the full
+    /// encoding, or if a backup still needs their old blob.
     /// </summary>
     public bool Grows { get; init; }
 
@@ -70,7 +70,8 @@ internal sealed record NewBlob(IBlobSource Source, StorePlan Plan)
     public BlobAttributes Attributes { get; init; } = BlobAttributes.Empty;
 
     /// <summary>
-    /// Whether the blob is one of several in an upload. If so, the memory for its slivers is freed before the next blob is started.
+    /// Whether this blob is part of an upload that has several blobs. If so, the memory for this blob's slivers is freed before work on the
+    /// next blob starts.
     /// </summary>
     public bool IsInSeries { get; init; }
 

@@ -45,7 +45,8 @@ internal sealed class AuditPages(CatalogDatabase catalog)
         AuditPage page = await LoadAsync(db => ReadUploadsAsync(db, bucket, key, token));
         HashSet<string?> listed = [.. page.Entries.Select(static entry => entry.Upload)];
 
-        // If some of this page's uploads have ended, the repeated query also returns uploads from the next page. Filter those out.
+        // When the page is reloaded, keep only the uploads that it listed before. If some of them have ended, the query fills the gap with
+        // uploads from the next page.
         return page with { ReloadAsync = async () => (await page.ReloadAsync()).FindAll(entry => listed.Contains(entry.Upload)) };
     }
 

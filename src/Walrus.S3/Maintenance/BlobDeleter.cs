@@ -37,16 +37,16 @@ internal sealed class BlobDeleter(
     }
 
     /// <summary>
-    /// Deletes a batch of unreferenced blobs from any bucket, except those that the last snapshot needs. A blob is normally kept for the
-    /// grace period, because an upload may still start to use it. The grace period does not apply to blobs that are marked as
-    /// <c>released</c>.
+    /// Deletes a batch of unreferenced blobs from any bucket, but keeps those that the last snapshot needs. Blobs marked as <c>released</c>
+    /// can be deleted immediately. Other blobs are kept for a grace period, because an unfinished upload may still need them.
     /// </summary>
     public Task<int> DeleteReleasedAsync(CancellationToken cancellationToken) =>
         DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
 
     /// <summary>
-    /// Deletes the blobs of deleted objects, even if the last snapshot refers to them. This is the last resort when there is no space for a
-    /// new snapshot. Does nothing unless the catalog has the schema of release 1.3, which records why a blob became unused.
+    /// Deletes the blobs of deleted objects, even if the last snapshot refers to them. This is the last resort when a new snapshot does not
+    /// fit. Does nothing if the catalog's schema is older than release 1.3, because such a catalog does not record why a blob became
+    /// unused.
     /// </summary>
     public async Task<int> GiveUpDeletedObjectsAsync(CancellationToken cancellationToken) =>
         catalog.IsUpgraded ? await DeleteAsync(static db => db.FindBlobsOfDeletedFilesAsync(BlobsPerBatch), cancellationToken) : 0;
@@ -74,8 +74,8 @@ internal sealed class BlobDeleter(
             cancellationToken);
         return dead.Length + kept;
 
-        // BurnBlob cannot break an S3 object lock, because it removes only the blob object. A permanent blob still stays stored until its
-        // end epoch.
+        // BurnBlob is safe for data under an S3 object lock. It removes only the ledger's record, and the nodes keep a permanent blob until
+        // its end epoch.
         Command Remove(BlobObject blob) => blob.Deletable && blob.End > account.Epoch ? new DeleteBlob(blob.Id) : new BurnBlob(blob.Id);
     }
 
@@ -94,8 +94,8 @@ internal sealed class BlobDeleter(
         if (blob.HasFiles || blob.IsHeld || snapshot.Contains(blob.Object))
             return true;
 
-        // Several blob objects can pay for the same bytes. Never delete the last of them while the bytes are in use. This matters after a
-        // ledger restore, which may have removed the others.
+        // If the blob's bytes are still needed, keep this blob object unless another one on the ledger pays for them. The catalog may list
+        // other blob objects that were lost when the ledger was restored.
         bool isKeptByAnother = blob.Keeper is { } keeper && account.Holds(keeper);
         return blob.IsNeededByBlobId && account.Holds(blob.Object) && !isKeptByAnother;
     }

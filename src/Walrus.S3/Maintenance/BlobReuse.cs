@@ -10,8 +10,8 @@ using Walrus.Storage.Spooling;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// After a restore, points files back to their original blobs if those still exist. Otherwise the files would be stored a second time,
-/// which a full server has no space for.
+/// Links restored files to the blobs that held them earlier, if those blobs still exist. This avoids storing the files again, because a
+/// full server has no space for a second copy.
 /// </summary>
 internal sealed class BlobReuse(
     CatalogDatabase catalog, ISqlEngine engine, BlobAccount account, ContentReader reader, SpoolSpace space, Func<SliverCensus> startCensus)
@@ -22,8 +22,8 @@ internal sealed class BlobReuse(
     private volatile bool _isDone;
 
     /// <summary>
-    /// Points files back to their original blobs if the catalog was just restored. Otherwise does nothing. Call this before packing files
-    /// or deleting a blob.
+    /// If the catalog was just restored, links its files to the blobs that used to hold them. Call this before packing files or deleting a
+    /// blob.
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -42,8 +42,8 @@ internal sealed class BlobReuse(
     }
 
     /// <summary>
-    /// Lists the files that were stored in the given blob and can still be read from it. These files need no copy in the database. Checks
-    /// the nodes as well as the ledger, because a restored ledger may list a blob that the nodes have erased.
+    /// Lists the restored files that can still be read from the given blob, and so need no copy in the database. The storage nodes must be
+    /// asked, because a restored ledger may list a blob that they have already erased.
     /// </summary>
     private async Task<long[]> ListIntactAsync(ObjectId blob, SliverCensus census, CancellationToken cancellationToken)
     {
@@ -64,8 +64,8 @@ internal sealed class BlobReuse(
         }
         catch (SpoolFullException)
         {
-            // There is no temporary space to check the blob, so leave the restored files in the database. Waiting for space would block
-            // deletions, which may be the only way to free any.
+            // Leave the restored files in the database, because checking the blob needs temporary space and none is free. Waiting for space
+            // would block deletions, and deletions may be the only way to free space.
             return false;
         }
     }

@@ -7,8 +7,8 @@ using Walrus.S3.Catalog;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Reports the sizes of buckets as metrics. When a quota is nearly reached, adds a warning to the outlook, which is the report of resources
-/// that can run out.
+/// Publishes bucket sizes as metrics, and warns when a bucket nears its quota. The warning appears in the outlook (the report on resources
+/// that can run out).
 /// </summary>
 internal sealed class BucketMonitor : IOutlookSource
 {

@@ -33,8 +33,8 @@ internal sealed class CatalogSnapshots(
     private const int MaxIncrements = 96;
 
     /// <summary>
-    /// The number of row ids to skip after loading a snapshot. Locked object versions that were created after the snapshot are recovered
-    /// with their original ids, so those ids must stay free.
+    /// The number of row ids to skip after loading a snapshot. Object versions that are newer than the snapshot can be recovered if they
+    /// are locked. They keep their ids, so new rows must not use those ids.
     /// </summary>
     public const long IdsSinceSnapshot = 1L << 32;
 
@@ -61,7 +61,9 @@ internal sealed class CatalogSnapshots(
     /// <summary>The kinds of snapshot that may be taken, in descending order of the space that they need.</summary>
     private enum Scope { Full, Any, Incremental, OnlyNewChanges }
 
-    /// <summary>A snapshot that did not fit. It is retried only after space has been freed or the catalog has changed.</summary>
+    /// <summary>
+    /// A snapshot that was refused for lack of space. It is retried only after space has been freed or the catalog has changed.
+    /// </summary>
     private sealed record Misfit(ObjectId? Head, long LastChange, Demand Demand);
 
     private sealed record Approval(long Failures, ObjectId? Newest);
@@ -114,7 +116,8 @@ internal sealed class CatalogSnapshots(
         if (!await TakeIfAsync(IsOversized, Scope.Full, cancellationToken))
             return false;
 
-        // If the new snapshot freed little space, remember its size, so that the next attempt waits until the chain has grown.
+        // If little space was freed, remember the new snapshot's size. The chain must then grow well beyond that size before it is replaced
+        // again.
         long after = SizeOfChain(await catalog.QueryAsync(SnapshotState.ReadAsync));
         _smallestChain = before > WithMargin(after) ? 0 : after;
         return true;
@@ -175,8 +178,8 @@ internal sealed class CatalogSnapshots(
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        // Only the first page of the account's reservations counts as free space. Merging small reservations brings others onto that page,
-        // so it also frees space.
+        // Merging reservations can also make space available. The account's reservations are listed in pages, and only the first page
+        // counts as free space. After a merge, reservations from later pages move up to the first.
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 
@@ -363,7 +366,8 @@ internal sealed class CatalogSnapshots(
     }
 
     /// <summary>
-    /// Writes the snapshot that is due. If there is not enough space to store it, writes the smallest snapshot that the scope allows.
+    /// Writes the next snapshot to the file. If the network has no space for that snapshot, tries to replace it with one that holds only
+    /// the new changes. With <c>Scope.Full</c>, the snapshot is never replaced.
     /// </summary>
     private async Task<(SnapshotState, SnapshotLabel)> WriteWhatFitsAsync(FileStream file, Scope scope, CancellationToken cancellationToken)
     {
@@ -478,8 +482,8 @@ internal sealed class CatalogSnapshots(
             throw;
         }
 
-        // Do not abandon the uploaded blobs if this call fails. The call's transaction may still succeed later, which completes the
-        // snapshot.
+        // Keep the uploaded blobs even if AddAsync throws. Its ledger transaction may still succeed later, and the snapshot would then need
+        // them.
         return await index.AddAsync(parts[^1].Location.Object, label, cancellationToken);
     }
 

@@ -133,8 +133,8 @@ internal sealed class DiskRelief(
     }
 
     /// <summary>
-    /// Frees space for a snapshot by deleting old snapshots and unused blobs. As a last resort, deletes the blobs of deleted objects, even
-    /// if the last snapshot refers to them.
+    /// Frees space for a snapshot by deleting old snapshots and unused blobs. The last snapshot may still refer to the blobs of objects
+    /// that no longer exist. Those blobs are deleted only as a last resort.
     /// </summary>
     private async Task<int> MakeRoomForSnapshotAsync(CancellationToken cancellationToken)
     {

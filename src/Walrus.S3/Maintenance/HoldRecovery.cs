@@ -8,8 +8,8 @@ using Walrus.S3.Content;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// A backup can have a hold, which prevents the deletion of blobs that the backup needs. Restoring the catalog from an older backup loses
-/// the holds of newer backups. This class recovers those holds, so that the newer backups remain usable.
+/// Recovers backup holds after a restore. A hold prevents the deletion of the blobs that a backup needs. A catalog that is restored from an
+/// older backup lacks the holds of newer backups, so those backups could otherwise become unusable.
 /// </summary>
 internal sealed partial class HoldRecovery(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
@@ -18,8 +18,8 @@ internal sealed partial class HoldRecovery(
     private const int PageSize = 200;
 
     /// <summary>
-    /// Recovers the holds of newer backups if the catalog was just restored, and otherwise does nothing. Call this before deleting a blob
-    /// or taking a snapshot.
+    /// If the catalog was just restored from a backup, recovers the holds of the backups that were taken after that one. Call this before
+    /// deleting a blob or taking a snapshot.
     /// </summary>
     public async Task RecoverAsync(CancellationToken cancellationToken)
     {
@@ -31,8 +31,8 @@ internal sealed partial class HoldRecovery(
     }
 
     /// <summary>
-    /// Recovers backup holds that are newer than the restored catalog. They are read from a snapshot, because nothing else records them if
-    /// the database was lost.
+    /// Recovers the holds of backups that are newer than the restored catalog. Reads the holds from a snapshot, because no other record of
+    /// them survives the loss of the database.
     /// </summary>
     private async Task MergeFromSnapshotAsync(CancellationToken cancellationToken)
     {
@@ -64,8 +64,8 @@ internal sealed partial class HoldRecovery(
     }
 
     /// <summary>
-    /// After the catalog is restored, S3 might delete blobs that a newer backup still needs. This method adds the blobs that are at risk to
-    /// the holds of the newer backups.
+    /// Protects the backups that are newer than a restored catalog. S3 might otherwise delete blobs that these backups need, so this method
+    /// adds the blobs at risk to each backup's hold.
     /// </summary>
     private async Task WidenAsync(long firstHold, CancellationToken cancellationToken)
     {

@@ -16,8 +16,8 @@ internal sealed partial class RoomMaker(
     private volatile Task<bool>? _step;
 
     /// <summary>
-    /// Tries the maintenance steps in order until one makes progress. Returns false if none does. Concurrent uploads wait for the same
-    /// step. A client cannot cancel a step, because an unfinished rewrite would occupy the space that is set aside for rewrites.
+    /// Tries the maintenance tasks in order until one makes progress, and returns false if none does. Concurrent callers share one attempt.
+    /// Callers cannot cancel the attempt, because a partly rewritten blob would keep occupying the space that is reserved for rewrites.
     /// </summary>
     public async Task<bool> StepAsync()
     {
@@ -57,7 +57,8 @@ internal sealed partial class RoomMaker(
             || await TryMoveAsync(rewriter.RewriteNowAsync(cancellationToken))
             || await TryMoveAsync(merger.MergeNowAsync(cancellationToken))
 
-            // The steps above waited for moves that were in progress. The blobs emptied by those moves can now be deleted, so try again.
+            // Try again to reclaim space. The calls above waited for concurrent file moves to finish, and those moves may have left empty
+            // blobs that can now be deleted.
             || (await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync) && await moves.ReclaimAsync(cancellationToken));
     }
 

@@ -10,7 +10,10 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>Verifies that the ledger and the nodes have the blobs of every key in the catalog. Each instance serves one run.</summary>
+/// <summary>
+/// Verifies that the blobs of every S3 object in the catalog exist on the ledger and on the nodes. Use a new instance for each
+/// verification.
+/// </summary>
 internal sealed class Verifier(CatalogDatabase catalog, ContentAudit audit, ContentReader reader, NetworkClock clock)
 {
     private const int BlobsAtOnce = 8, MaxVerdicts = 100_000;
@@ -23,7 +26,8 @@ internal sealed class Verifier(CatalogDatabase catalog, ContentAudit audit, Cont
     private ContentCheck? _content;
 
     /// <summary>
-    /// Yields a result for each page of keys, so that a long run shows progress. If <c>readRate</c> is set, also reads the content.
+    /// Verifies objects one page at a time, and yields each page's result so that a long run shows progress. If <c>readRate</c> is set,
+    /// also reads the objects' content.
     /// </summary>
     public async IAsyncEnumerable<S3VerifiedBody> VerifyAsync(
         string? onlyBucket, long? readRate, [EnumeratorCancellation] CancellationToken cancellationToken)

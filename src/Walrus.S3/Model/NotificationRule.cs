@@ -17,16 +17,16 @@ internal sealed record EventFilter(string[] Types, string Prefix, string Suffix)
     public bool MatchesKey(string key) => HasPrefix(key) && HasSuffix(key);
 
     /// <summary>
-    /// Works like <see cref="MatchesKey"/>, but also tries the prefix and suffix after URL-decoding them. Amazon S3 requires them to be
-    /// URL-encoded in notification rules.
+    /// Works like <see cref="MatchesKey"/>, but also accepts a key that matches the URL-decoded prefix and suffix. Amazon S3 requires the
+    /// prefix and suffix of a notification rule to be URL-encoded.
     /// </summary>
     public bool MatchesKeyInRule(string key) =>
         (HasPrefix(key) || key.StartsWith(WebUtility.UrlDecode(Prefix), StringComparison.Ordinal))
         && (HasSuffix(key) || key.EndsWith(WebUtility.UrlDecode(Suffix), StringComparison.Ordinal));
 
     /// <summary>
-    /// Returns the part of the prefix before the first asterisk. The result is not URL-decoded, so it cannot be used with
-    /// <c>MatchesKeyInRule</c>.
+    /// Returns the part of the prefix before the first asterisk. Do not use it to filter keys for <c>MatchesKeyInRule</c>: that method also
+    /// accepts keys that start with the URL-decoded prefix.
     /// </summary>
     public string FindCommonPrefix() => Prefix.Split('*')[0];
 

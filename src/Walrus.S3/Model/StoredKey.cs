@@ -5,8 +5,8 @@ namespace Walrus.S3.Model;
 internal sealed record StoredKey(string Id, string User, string? Bucket, bool ReadOnly, DateTimeOffset Created, byte[] Sealed)
 {
     /// <summary>
-    /// Whether the access key has a property that release 1.4 introduced. If so, <see cref="Sealed"/> contains the secret and all of the
-    /// key's properties, and <see cref="Bucket"/> names only the key's first bucket.
+    /// Whether the access key uses any of the settings that were added in release 1.4. If so, <see cref="Sealed"/> contains all of the
+    /// key's settings as well as its secret, and <see cref="Bucket"/> is only the first of the key's buckets.
     /// </summary>
     public bool IsExtended { get; init; }
 }

@@ -71,8 +71,8 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     private long TickOf(long timestamp) => time.GetElapsedTime(0, timestamp).Ticks / TickTime.Ticks;
 
     /// <summary>
-    /// Returns true if this page was read in a later tick than this listener's previous pages. A tick is an interval of <c>TickTime</c>.
-    /// Also renews the subscription if a renewal is due.
+    /// Returns true if a new tick began between reading the previous page and reading this one. Each tick lasts <c>TickTime</c>. Also
+    /// renews the subscription every few ticks.
     /// </summary>
     private async ValueTask<bool> TryStartTickAsync(FeedPage page, CancellationToken cancellationToken)
     {
@@ -128,8 +128,9 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     }
 
     /// <summary>
-    /// Keeps only the last event for each key. <c>mc mirror</c> handles events in parallel. It copies the current object, but takes the
-    /// size from the event. An outdated event would therefore truncate the copy.
+    /// Keeps only the last event for each key, because an outdated event could make <c>mc mirror</c> truncate its copy of an object. That
+    /// tool copies the object's current content, but takes the size from the event. It also handles events in parallel, so an outdated
+    /// event may finish last.
     /// </summary>
     private static List<StoredEvent> KeepLastOfEachKey(IEnumerable<StoredEvent> events) =>
         [.. events.Reverse().DistinctBy(static stored => (stored.Bucket, stored.Event.Key)).Reverse()];

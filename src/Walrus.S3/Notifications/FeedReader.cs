@@ -5,8 +5,9 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// A page of consecutive events, shared by all listeners of a process. Each page has its own cache of buckets and access keys, which is
-/// filled only after the events have been read. A listener that loses a permission therefore receives no events that happen afterwards.
+/// A page of consecutive events that all listeners in a process share. Each page looks up buckets and access keys after its events have
+/// been read, and caches them only for itself. As a result, a listener never receives an event that happened after its permission was
+/// revoked.
 /// </summary>
 internal sealed class FeedPage(CatalogDatabase catalog)
 {

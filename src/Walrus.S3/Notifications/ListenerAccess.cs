@@ -6,8 +6,8 @@ namespace Walrus.S3.Notifications;
 internal enum Visibility { Nothing, CurrentObjects, AllVersions }
 
 /// <summary>
-/// Decides what an event listener may see. A listener sees an object's key if listing the bucket with the listener's prefix would return
-/// that key. The listener sees the object's metadata only if it may also read the object.
+/// Decides what an event listener may see. The listener sees only the object keys that it could get by listing the bucket with its prefix
+/// filter. To see an object's metadata, the listener also needs permission to read that object.
 /// </summary>
 internal sealed class ListenerAccess(Subscription subscription, TimeProvider time)
 {

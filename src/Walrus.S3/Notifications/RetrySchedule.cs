@@ -61,14 +61,14 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     }
 
     /// <summary>Records a failed attempt, and returns whether the event must be set aside.</summary>
-    /// <param name="isTargetWorking">Whether the target was seen to accept other events during this attempt.</param>
+    /// <param name="isTargetWorking">Whether the webhook accepted other events during this attempt.</param>
     public bool RecordFailure(long sequence, Attempt attempt, bool isTargetWorking)
     {
         Failure last = _failures.GetValueOrDefault(sequence) ?? new(Attempts: 0, Rejections: 0, _accepted, RetriesAt: default, false);
         if (!isTargetWorking && !attempt.RejectsEvent)
         {
-            // Pause all retries. If this is the event's first failure and it looks like an outage, pause new events too. A repeated failure
-            // does not pause new events, because the fault may be specific to this event.
+            // Pause all retries. Pause new events only if this event has failed for the first time and the target seems to be down. A
+            // repeated failure may be caused by the event itself.
             _ofRetries = Extend(_ofRetries, attempt);
             _ofTarget = attempt.IsOutage && last.Attempts == 0 ? Extend(_ofTarget, attempt) : _ofTarget;
         }
@@ -88,8 +88,8 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
     }
 
     /// <summary>
-    /// Starts the next, longer pause after a failed attempt. If a pause is already running, it stays unchanged, so that concurrent failures
-    /// count only once. The exception is a timeout, which always starts a new pause because the target may still be busy.
+    /// Starts a longer pause after a failed attempt. Failures during a pause are ignored, so that concurrent failures count only once.
+    /// However, a timeout always starts a new pause, because the webhook may still be busy.
     /// </summary>
     private Backoff Extend(Backoff last, Attempt attempt) => last.EndsAt > Now && !attempt.IsTimeout
         ? last

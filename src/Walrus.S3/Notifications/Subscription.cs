@@ -12,8 +12,8 @@ internal sealed record Subscription(S3KeyBody Key, Bucket? Bucket, EventFilter F
         new(Bucket?.Id ?? FeedScope.AnyBucket, Bucket is null && !Key.IsRoot ? Key.User : FeedScope.AnyOwner);
 
     /// <summary>
-    /// The access check for the HTTP request that started the subscription. Later checks use the same caller, and evaluate policy
-    /// conditions with the values from that request.
+    /// The template for this subscription's access checks. It describes the HTTP request that started the subscription, so every check uses
+    /// that request's caller and its values for policy conditions.
     /// </summary>
     public AccessRequest Question { get; init; } = new(new Caller(Key), S3Action.ListAllMyBuckets, Bucket: null);
 

@@ -83,8 +83,8 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
         }
         catch (ProxiedRequestException page) when (page.StatusCode is { } status && target.Url.Scheme == Uri.UriSchemeHttp)
         {
-            // The HTTP handler assumes that an HTML error page comes from a proxy, and throws this exception. However, web frameworks send
-            // such pages too, so treat the status code as the webhook's response.
+            // Treat the status code as the webhook's own response. The HTTP handler throws this exception because it assumes that HTML
+            // error pages come from a proxy, but the webhook's web framework can also send them.
             return Attempt.Of((int)status);
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))

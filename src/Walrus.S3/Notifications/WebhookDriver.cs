@@ -9,9 +9,9 @@ using Walrus.S3.Catalog;
 namespace Walrus.S3.Notifications;
 
 /// <summary>
-/// Calls the grain of each webhook until all its events are delivered. A step starts the calls without awaiting them, so a slow webhook
-/// does not delay other webhooks. The job is woken when events are committed, and by <see cref="WebhookMonitor"/> when another process has
-/// left events undelivered.
+/// Delivers events by calling each webhook's grain until no events remain. The calls run in the background, so a slow webhook does not
+/// delay the others. This job wakes up when events are committed. <see cref="WebhookMonitor"/> also wakes it if another process has left
+/// events undelivered.
 /// </summary>
 internal sealed partial class WebhookDriver(
     CatalogDatabase catalog, WebhookClient client, IGrainFactory grains, NetworkClock clock, ILogger<WebhookDriver> logger)

@@ -30,8 +30,8 @@ internal sealed class WebhookGrain(
     // Only the oldest events are in memory, however long the backlog is.
     private const int WindowSize = 1000;
 
-    // The approximate time limit of a grain call. With a short limit, new events are picked up sooner, and fewer events are resent after a
-    // crash. Unfinished HTTP requests continue after the call returns.
+    // The approximate time limit for one call to DeliverAsync. Unfinished HTTP requests continue after the call returns. The limit is
+    // short, so that new events are picked up sooner and fewer events are sent again after a crash.
     private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(2);
 
     private readonly WebhookSender _sender = new(setup.Settings.Notifications, clock.Underlying);

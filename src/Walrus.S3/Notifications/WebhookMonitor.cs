@@ -57,8 +57,8 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
     }
 
     /// <summary>
-    /// Describes every webhook that has a URL or events. A bucket's events and rules are counted only if <c>includes</c> returns true for
-    /// that bucket.
+    /// Describes every webhook that has a configured URL or recorded events. Counts events and notification rules only from the buckets for
+    /// which <c>includes</c> returns true.
     /// </summary>
     public async Task<S3WebhookBody[]> ReadAsync(SqlSession db, Func<long, bool> includes)
     {

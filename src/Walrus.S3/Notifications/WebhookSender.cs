@@ -28,11 +28,12 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     private readonly long _created = time.GetTimestamp();
     private readonly List<Request> _open = [];
 
-    // Retries after a timeout have their own limit, so that an event that always times out does not slow down new events.
+    // _repeatLimit is a separate limit for retrying events that timed out. Without it, one event that always times out would slow down new
+    // events.
     private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
 
-    // Records the most recent event that timed out, not counting repeats. Events with nearby sequence numbers may time out too, so they get
-    // a lower priority for a while.
+    // The event that most recently timed out. Retries after a timeout do not update this field. Timeouts often affect consecutive events,
+    // so this event's neighbors get a lower priority for a while.
     private (long Sequence, TimeSpan Until) _avoided;
 
     // The earliest time at which a retry may be sent ahead of new events.
@@ -42,16 +43,14 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     /// <param name="IsRepeat">Whether this request retries an event whose last request timed out.</param>
     private sealed record Request(StoredEvent Stored, Task<Attempt> Response, TimeSpan Started, int Load, bool IsRepeat)
     {
-        /// <summary>
-        /// Whether this request is a retry after a timeout, and was sent in a spare slot. A slot is spare if no new event needs it.
-        /// </summary>
+        /// <summary>Whether this request retries a timed-out event, and was sent when no new event was next in the queue.</summary>
         public bool UsesSpareRoom { get; init; }
 
         public int LaterSuccesses { get; set; }
 
         /// <summary>
-        /// Whether requests that were sent later have succeeded before this one. If so, the webhook is probably not overloaded, but is only
-        /// slow to process this event.
+        /// Whether newer requests have succeeded while this one was waiting for its response. If so, the webhook is probably slow only for
+        /// this event, and is not overloaded.
         /// </summary>
         public bool IsOvertaken { get; set; }
 
@@ -64,8 +63,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. A retry of a timed-out event does not count toward the adaptive request limit if it took a slot
-    /// that no new event needed. Such a retry is likely to time out again, so counting it would block new events.
+    /// Whether a new event can be sent now. The adaptive request limit ignores retries that were sent in spare slots (see
+    /// <c>UsesSpareRoom</c>). These retries will probably time out again, so counting them would block new events.
     /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
 
@@ -82,9 +81,9 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     private TimeSpan Now => time.GetElapsedTime(_created);
 
     /// <summary>
-    /// Returns the events that can be sent now, in sending order. Only the oldest event of each object key is considered. That event must
-    /// be due, and its key must have no open request. Retries come last, so that they do not block new events. However, one retry may come
-    /// first if it has waited too long.
+    /// Returns the events that can be sent now, in sending order. Each object key contributes only its oldest event, and only if that event
+    /// is due and no request for the key is in progress. Retries come last, so that they do not block new events. One retry may come first
+    /// if it has waited too long.
     /// </summary>
     public Queue<StoredEvent> ChooseDue(List<StoredEvent> waiting)
     {
@@ -165,8 +164,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         : null;
 
     /// <summary>
-    /// Returns how far an event is from the last one that timed out, or zero if none did recently. Timeouts often affect consecutive
-    /// events, so distant events are sent first.
+    /// Returns the distance, in sequence numbers, between the given event and the last event that timed out. Returns zero if there was no
+    /// recent timeout. Distant events are sent first, because timeouts often affect consecutive events.
     /// </summary>
     private long DistanceFromTimeout(long sequence) => Now < _avoided.Until ? Math.Abs(sequence - _avoided.Sequence) : 0;
 
@@ -176,8 +175,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
-        // A busy target may answer in any order, so one response that arrives out of order proves little. Mark an earlier request as
-        // overtaken only if the current request succeeded quickly, or if many later requests have already succeeded.
+        // Mark an earlier request as overtaken only if the current request succeeded quickly, or if many later requests have succeeded. A
+        // busy target may answer in any order, so a single out-of-order response does not show that the earlier request is stuck.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

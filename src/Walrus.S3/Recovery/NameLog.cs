@@ -36,8 +36,8 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
     public NameLogEnd End { get; private set; } = new(RandomNumberGenerator.GetHexString(16, lowercase: true), Length: 0, Checksum: 0);
 
     /// <summary>
-    /// Decrypts a copy of a log, and writes the logged catalog changes to <c>steps</c> as a chain of snapshots. Returns null if the log is
-    /// empty.
+    /// Decrypts a log, and writes its catalog changes to the <c>steps</c> stream in the snapshot format. Returns a summary of the log, or
+    /// null if the log is empty.
     /// </summary>
     /// <exception cref="InvalidDataException">The log is damaged, or was encrypted with another key.</exception>
     public static NameLogSummary? Unseal(Stream log, MasterKey key, Stream steps)

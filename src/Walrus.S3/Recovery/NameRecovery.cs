@@ -8,9 +8,9 @@ using Walrus.S3.Maintenance;
 namespace Walrus.S3.Recovery;
 
 /// <summary>
-/// Rebuilds the catalog at the first start after a server was restored from its disks. Rebuilding needs the log of catalog changes and the
-/// snapshot that the log builds on. Only running nodes can deliver that snapshot, so the restore itself cannot rebuild the catalog. S3
-/// refuses requests until the catalog is rebuilt, and then takes a snapshot of all rows.
+/// Rebuilds the catalog at the first start after a server was restored from its disks. It loads a snapshot and applies the log of later
+/// changes. The restore cannot do this itself, because the snapshot can be read only while the nodes are running. S3 refuses requests until
+/// the catalog is rebuilt, and then takes a new snapshot of all rows.
 /// </summary>
 internal sealed partial class NameRecovery(
     S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
@@ -70,8 +70,8 @@ internal sealed partial class NameRecovery(
     }
 
     /// <summary>
-    /// Writes the log's base snapshot to a file, followed by the logged changes. If the newest snapshot is more recent than the log, writes
-    /// only that snapshot instead.
+    /// Writes the catalog's rows to a file: first the snapshot on which the recovered log is based, and then the log's changes. If the
+    /// newest snapshot is more recent than the log, writes only the newest snapshot.
     /// </summary>
     private async Task CollectAsync(FileStream rows, CancellationToken cancellationToken)
     {

@@ -7,10 +7,9 @@ using Walrus.S3.Maintenance;
 namespace Walrus.S3.Recovery;
 
 /// <summary>
-/// Writes the catalog's changes into a <see cref="NameLog"/>, and starts a new log after each snapshot. Each step (a batch of changes)
-/// captures the catalog at an exact ledger position, because the two must match. A catalog that is ahead of the ledger could refer to blobs
-/// that do not exist yet. A catalog that is behind could refer to deleted blobs. Only one step may run at a time, and no other process may
-/// use the catalog.
+/// Writes the catalog's changes into a <see cref="NameLog"/> in batches called steps, and starts a new log after each snapshot. Each step
+/// captures the catalog at an exact ledger position. Otherwise a restored catalog could refer to blobs that the restored ledger has not yet
+/// created or has already deleted. Only one step may run at a time, and no other process may use the catalog.
 /// </summary>
 internal sealed class NameSteps(
     S3Setup setup, CatalogDatabase catalog, ISqlEngine engine, CatalogSnapshots snapshots, SnapshotIndex index, ChangeGate gate,
@@ -21,15 +20,14 @@ internal sealed class NameSteps(
     private long _lastChange, _firstStepBytes;
 
     /// <summary>
-    /// If any of these values changes, the ids in the <c>change</c> table may have been reset, so a new log must be started.
+    /// Detects that the ids in the <c>change</c> table may have been reset. If any field of this record changes, a new log must be started.
     /// </summary>
     private sealed record Numbering(ObjectId? Head, long LoadStamp, long Failures);
 
     /// <summary>Appends the changes since the last call, if there are any. The next call may dispose the returned log.</summary>
     /// <param name="folder">The folder for new logs.</param>
     /// <param name="maxGrowth">
-    /// The number of bytes by which a log may exceed twice its initial size. A log that grows further is replaced by a new one, which omits
-    /// the outdated versions of rows.
+    /// A log is replaced once it exceeds twice its initial size plus this many bytes. The new log omits outdated versions of rows.
     /// </param>
     /// <exception cref="S3Exception">The catalog is unavailable or outdated.</exception>
     public async Task<(LedgerPlace Place, NameLog Log)> TakeAsync(string folder, long maxGrowth, CancellationToken cancellationToken)
@@ -59,8 +57,8 @@ internal sealed class NameSteps(
 
         db.AllowLongStatements();
         long lastSnapshot = Math.Max(newest, state.Number);
-        // Changing this value starts a new log. It includes the failure count of a remote database, because any failure may have been a
-        // failover to another database.
+        // A new log starts whenever this value changes. After any failure, a remote database may have failed over to another server, so the
+        // value includes the number of failures.
         Numbering numbering = new(state.Head, await db.ReadLoadStampAsync(engine), engine.IsRemote ? catalog.Failures : 0);
         if (numbering != _numbering)
             await StartLogAsync(db, folder, state.Head, lastSnapshot, cancellationToken);

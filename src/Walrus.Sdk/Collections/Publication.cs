@@ -214,8 +214,8 @@ internal sealed class Publication
     }
 
     /// <summary>
-    /// Returns the packs that can be reused from the earlier version. A pack must still be usable and have the right encoding. If the
-    /// options specify no encoding, this method first sets <c>Encoding</c> to match the earlier version.
+    /// Returns the packs of the collection's previous version that are still usable and have the right encoding. If the options specify no
+    /// encoding, first sets <c>Encoding</c> to match the previous version.
     /// </summary>
     private async Task<HashSet<BlobId>> SelectPacksAsync(ManifestRoot earlier, CancellationToken cancellationToken)
     {
@@ -329,8 +329,9 @@ internal sealed class Publication
         if (IsUsable() && IsReadable(holding))
             return id;
 
-        // The idempotency key is derived from the content, so a repeated upload costs nothing, even if the nodes have lost the data. If the
-        // existing blob object is unsuitable, add a suffix to the key. This forces the gateway to create a new blob object.
+        // The idempotency key is derived from the content. A repeated upload therefore reuses the existing blob object and costs nothing,
+        // even if the nodes have lost the data. If that object fails IsUsable, add a suffix to the key so that the gateway creates a new
+        // object.
         string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {

@@ -9,7 +9,8 @@ namespace Walrus.Sdk;
 /// </summary>
 internal sealed class PublishState
 {
-    // Packs with the compact encoding have their own keyword, so that an earlier release does not assume that they use the full encoding.
+    // The state file uses a separate keyword for compact packs. Otherwise, an earlier release would mistake them for packs with the full
+    // encoding.
     private const string FullPack = "pack", CompactPack = "compact-pack";
 
     private readonly string? _path;
@@ -39,8 +40,8 @@ internal sealed class PublishState
     public BlobId? Collection { get; }
 
     /// <summary>
-    /// The encoding of the last published collection's packs. The encoding is saved locally, because the packs may no longer be on the
-    /// network.
+    /// The encoding that the packs had when the collection was last published. It is saved locally, because those packs may no longer be on
+    /// the network.
     /// </summary>
     public EncodingType? Encoding { get; }
 

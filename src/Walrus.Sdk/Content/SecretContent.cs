@@ -7,8 +7,8 @@ using Walrus.Ledger.Accounts;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Recognizes key files and backups by their content, so that renamed copies are detected too. An encryption key cannot be distinguished
-/// from a harmless hash, so such a key is recognized only in a file named <c>*.key</c>.
+/// Recognizes key files and backups by their content, even if they have been renamed. Encryption keys are the exception. They look like
+/// harmless hashes, so they are recognized only in files named <c>*.key</c>.
 /// </summary>
 internal static partial class SecretContent
 {

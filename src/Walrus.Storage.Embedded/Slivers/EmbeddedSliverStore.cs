@@ -295,8 +295,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
     }
 
     /// <summary>
-    /// Writes and syncs pending changes, closes the files and releases the lock. The files are closed even if the disk fails. Concurrent
-    /// and later calls either complete or throw an <see cref="ObjectDisposedException"/>.
+    /// Writes and syncs pending changes, closes the files and releases the lock. The files are closed even if the disk fails. Any operation
+    /// that runs during or after disposal either completes or throws an <see cref="ObjectDisposedException"/>.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

@@ -5,8 +5,8 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Appends an entry to the log again when its record is damaged but its payload is intact. The entry stays readable throughout, and no data
-/// from other nodes is needed.
+/// Repairs log entries whose records are damaged but whose payloads are intact, by appending new copies of them. The entries stay readable
+/// during the repair, which needs no data from other nodes.
 /// </summary>
 internal static class EntryRescue
 {

@@ -7,9 +7,9 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Handles a failed read. If the disk is failing, the store stops writing and keeps all entries. If the log shows that the payload is
-/// corrupt, the entry is deleted. If only the header is damaged, the entry is appended to the log again. Otherwise, the entry stays on the
-/// disk, but is hidden from readers until healing replaces it. The list of hidden entries is kept in memory.
+/// Decides what happens to a log entry that cannot be read. If the disk is failing, the store stops writing and keeps all entries. An entry
+/// with a corrupt payload is deleted. If only its header is damaged, the entry is appended to the log again. Any other unreadable entry
+/// stays on the disk, but is hidden from readers until healing replaces it. The list of hidden entries is kept in memory.
 /// </summary>
 internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
 {
@@ -38,8 +38,8 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
     public BlobId[] TakeDamagedBlobs() => [.. _damagedBlobs.Keys.Where(blob => _damagedBlobs.TryRemove(blob, out _))];
 
     /// <summary>
-    /// Examines an entry after a failed read. A failing disk is slow, so callers would usually cancel before the damage is detected. This
-    /// method therefore cannot be canceled.
+    /// Checks an entry for damage after a failed read. The check cannot be canceled, because a failing disk is so slow that most callers
+    /// would cancel before any damage was found.
     /// </summary>
     /// <returns>Null if a retry may succeed, because the entry has moved or the error was transient.</returns>
     /// <exception cref="StoreUnreachableException">The disk is failing.</exception>
@@ -62,8 +62,8 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
     /// <inheritdoc cref="ILocalStore.RetryUnreadableAsync"/>
     public async ValueTask RetryHiddenAsync(BlobId blob)
     {
-        // Reading a bad sector can take seconds, so stop at the first unreadable entry. Begin at a random entry, so that the same bad entry
-        // does not block the others in every call.
+        // Stop at the first unreadable entry, because reading a bad sector can take seconds. Start at a random entry. Otherwise every call
+        // would stop at the same bad entry, and the entries after it would never be retried.
         EntryKey[] hidden = [.. writer.Hidden.Of(blob)];
         int first = hidden is [] ? 0 : (int)((uint)HashCode.Combine(Interlocked.Increment(ref _retries)) % hidden.Length);
         foreach (EntryKey key in hidden[first..].Concat(hidden[..first]))

@@ -2,7 +2,10 @@ using Walrus.Storage.Slivers.Log;
 
 namespace Walrus.Storage.Slivers;
 
-/// <summary>A record that was read in order to be appended again. The original becomes garbage once the copy is durable.</summary>
+/// <summary>
+/// An in-memory copy of a log record, ready to be appended to the log again. Once the appended copy is durable, the record at the old
+/// location becomes garbage.
+/// </summary>
 internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, PooledPayload? Payload) : IDisposable
 {
     private LogEntry Entry => new(Header.Kind, Header.Key, Payload?.Memory ?? default, Header.PayloadChecksum) { Former = Location };
@@ -17,9 +20,9 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     }
 
     /// <summary>
-    /// Reads an entry whose header is damaged. Recomputes the header from the key, location and payload, and returns null if the stored
-    /// header differs in more than one byte. One wrong byte is safe to accept, because a damaged payload would change several bytes of the
-    /// recomputed checksums.
+    /// Reads an entry whose header is damaged. The header is recomputed from the key, location and payload. Returns null if the stored and
+    /// recomputed headers differ in more than one byte. A one-byte difference is safe to accept, because a damaged payload would change
+    /// several checksum bytes.
     /// </summary>
     public static async ValueTask<RecordCopy?> SalvageAsync(LogSegment segment, EntryKey key, LogLocation location, uint seed)
     {
@@ -44,9 +47,10 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     }
 
     /// <summary>
-    /// Appends each copy whose original is still in use, and returns the appended entries. The caller still owns the copies.
+    /// Appends the copied records to the log, and returns the new entries. Skips records that are no longer in use. The caller must still
+    /// dispose of the copies.
     /// </summary>
-    /// <param name="log">The log that the copies were read from. Nothing is appended if it has been wiped since.</param>
+    /// <param name="log">The log from which the records were copied. If that log has since been wiped, nothing is appended.</param>
     public static async Task<List<LogEntry>> AppendAsync(StoreWriter writer, SliverLog log, List<RecordCopy> copies)
     {
         List<LogEntry> entries = [];

@@ -320,8 +320,8 @@ internal sealed class StoreWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Appends records that have no payload, such as deletions. If the disk is too full for a deletion record, makes room by erasing some
-    /// of the data to be deleted, and tries again.
+    /// Appends records that have no payload, such as deletion records. If the disk is too full to record a deletion, this method first
+    /// erases some of the data that is being deleted. It then retries the append.
     /// </summary>
     private async ValueTask<int> AppendNotesAsync(List<LogEntry> notes)
     {

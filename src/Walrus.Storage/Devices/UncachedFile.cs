@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Walrus.Storage.Devices;
 
 /// <summary>
-/// A view of a file that bypasses the page cache. After a failed write-back, the cache holds bytes that the disk never received. The view
-/// does not evict those bytes, because they may be the only copy.
+/// Reads a file directly from the disk, bypassing the page cache. After a failed write-back, the cache holds bytes that the disk never
+/// received. This class does not evict those bytes, because they may be the only copy.
 /// </summary>
 internal sealed class UncachedFile(IStorageFile inner) : IStorageFile
 {

@@ -10,8 +10,8 @@ namespace Walrus.Storage.Disks;
 internal sealed record DiskRoster(Guid StoreId, Guid[] Stores, Guid[] WithDuplicates);
 
 /// <summary>
-/// The set of disks that a node is using. The set's id changes whenever a disk is lost, and a new id makes the node recover its missing
-/// data. When a disk is removed from the set, readers may still be using its store, so the store is closed later.
+/// The set of disks that a node is using. Losing a disk changes the set's id, which makes the node recover its missing data. The store of a
+/// removed disk is not closed immediately, because readers may still be using it.
 /// </summary>
 internal sealed class DiskSet
 {
@@ -59,8 +59,8 @@ internal sealed class DiskSet
     }
 
     /// <summary>
-    /// Adds an empty store, replacing any closed store in the same folder. This changes the set's id, so the node starts its recovery
-    /// immediately instead of waiting for its next retry.
+    /// Adds an empty store, replacing any closed store in the same folder. The id of this <c>DiskSet</c> changes, which tells the node to
+    /// recover missing slivers now instead of at its next retry.
     /// </summary>
     public void Add(DiskStore disk)
     {
@@ -120,8 +120,8 @@ internal sealed class DiskSet
     }
 
     /// <summary>
-    /// Flushes a disk, and makes it read-only if that fails. The last writable disk is never made read-only, so that its failing flushes
-    /// stop the node from confirming blobs.
+    /// Flushes a disk, and makes the disk read-only if the flush fails. The last writable disk is an exception: it stays writable. Its
+    /// flushes then keep failing, which stops the node from confirming blobs.
     /// </summary>
     public async Task FlushAsync(DiskStore disk, CancellationToken cancellationToken)
     {

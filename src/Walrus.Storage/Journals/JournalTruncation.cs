@@ -5,7 +5,10 @@ namespace Walrus.Storage.Journals;
 /// <summary>Shortens a copy of a journal. The ledger's own journal is never shortened.</summary>
 internal static class JournalTruncation
 {
-    /// <summary>Removes the records from a position onward. No writer may be open. After a crash, the call can be repeated.</summary>
+    /// <summary>
+    /// Removes all records at or after the given position. The journal must not be open for writing. It is safe to call this again after a
+    /// crash.
+    /// </summary>
     /// <exception cref="JournalCorruptedException">A record before that position is damaged or missing.</exception>
     public static async Task TruncateAsync(IStorageDevice device, long position, CancellationToken cancellationToken)
     {

@@ -21,7 +21,7 @@ internal interface ILocalStore
     int SegmentsWithErrors { get; }
 
     /// <summary>
-    /// Returns the blobs in which a damaged entry was found since the last call. This includes damage found by any kind of read.
+    /// Returns the blobs that were found to have damaged entries since the last call, regardless of which kind of read found the damage.
     /// </summary>
     BlobId[] TakeDamagedBlobs();
 

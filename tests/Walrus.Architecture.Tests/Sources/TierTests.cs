@@ -4,8 +4,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Walrus.Architecture.Tests;
 
 /// <summary>
-/// Keeps slow tests out of <c>dotnet test</c>. Compiling the tests to resolve their calls would take a minute, so this check identifies
-/// each called method by its name.
+/// Checks that <c>dotnet test</c> runs no slow tests. Method calls in the test sources are matched only by name, because resolving them
+/// with the compiler would take a minute.
 /// </summary>
 [Scenario]
 public sealed class TierTests

@@ -20,7 +20,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     public static async Task<NodeHost> StartAsync(IStorageNode node, TimeProvider time, StorageNodeApiOptions? options = null)
     {
-        // Use the empty builder, because the others watch configuration files, which is slow and adds work to the thread pool.
+        // Use the empty builder, because the other builders watch configuration files. Watching is slow and adds work to the thread pool.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseTestServer();
         builder.Services.AddRoutingCore().AddSingleton(time);

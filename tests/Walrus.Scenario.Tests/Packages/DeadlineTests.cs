@@ -11,8 +11,8 @@ public sealed class DeadlineTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4 });
         TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
-        // This delay would time out in production, but not in a test network. Do not use WalrusTestNode.InjectAsync here, because it turns
-        // on the production deadlines.
+        // Slow down a node enough to miss the production deadlines, but not those of a test network. Do not use WalrusTestNode.InjectAsync
+        // here, because it turns on the production deadlines.
         await bucket.Service<INodeControls>().InjectAsync(1, new NodeFault(NodeFaultKind.Slow), CancellationToken.None);
 
         await bucket.PutSizesAsync(200_000);

@@ -107,7 +107,7 @@ public sealed class MultiDiskStoreTests
         await AssertHeldAsync(store, Synced);
         await FillAsync(store);
 
-        // If a sync also fails on the last working disk, that disk still serves reads, but every later flush fails.
+        // Make syncing fail on the last working disk. That disk must stay readable, but every later flush must fail.
         _b.Refuse(DeviceOperationKind.Sync, DeviceFaultKind.Error);
         await store.PutMetadataAsync(Bytes.Blob(200), new byte[1], Cancel);
         for (int i = 0; i < 2; i++)

@@ -4,8 +4,8 @@ using Walrus.Support.Servers;
 namespace Walrus.Support.Stores;
 
 /// <summary>
-/// A real ext4 file system on a thinly provisioned loop device. Its errors come from the kernel, so tests see them as .NET reports them in
-/// production.
+/// A real ext4 file system on a thinly provisioned loop device. Its errors come from the kernel, so tests get the same .NET exceptions as a
+/// production server.
 /// </summary>
 internal sealed class Ext4Disk : IAsyncDisposable
 {
@@ -72,8 +72,8 @@ internal sealed class Ext4Disk : IAsyncDisposable
     }
 
     /// <summary>
-    /// Discards unsynced writes and remounts the disk. The old loop device may still be mounted, with the failed file system, in another
-    /// test's mount namespace. This method therefore uses a new loop device.
+    /// Discards unsynced writes, and remounts the disk on a new loop device. The old device cannot be reused, because its failed file
+    /// system may still be mounted in another test's mount namespace.
     /// </summary>
     public async Task CutPowerAsync()
     {

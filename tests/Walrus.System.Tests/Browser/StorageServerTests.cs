@@ -95,8 +95,8 @@ public sealed class StorageServerTests(Browser browser) : IDisposable
     }
 
     /// <summary>
-    /// The server treats a browser as a local user only if it connects to the loopback address. This method uses another host name, and
-    /// asserts that bucket names and paths are hidden.
+    /// Asserts that bucket names and paths are hidden from remote visitors. To appear remote, the browser connects by a host name instead
+    /// of the loopback address.
     /// </summary>
     private async Task AssertStrangersSeeNoNamesAsync()
     {

@@ -1,4 +1,4 @@
-// A compact blob's content is verified against its row hashes, so no erasure coding is needed (compact 1.3 and 1.4).
+// Verifies a compact blob's content against the row hashes in its metadata. The check needs no erasure coding (compact 1.3 and 1.4).
 
 import { batches, itemAt } from '../arrays.js';
 import { BcsReader } from '../encoding/bcs-reader.js';
@@ -43,8 +43,9 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
     const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
-    // A dishonest gateway could append the Merkle tree's padding hash to the row hashes without changing the root. If the gateway also
-    // claimed one more shard, the first row hash would count as a column root. Every other row hash would then belong to the wrong row.
+    // Reject a last row hash that equals the Merkle tree's padding hash, because a dishonest gateway could append that hash without
+    // changing the root. By also claiming one more shard, the gateway could pass off the first row hash as a column root. All remaining row
+    // hashes would then shift to the wrong rows.
     demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
     return { size, symbolSize, rowSize, columnRoots, rowHashes };
@@ -56,8 +57,8 @@ export function matchesRow(metadata: CompactMetadata, index: number, bytes: Uint
 }
 
 /**
- * Returns whether the content matches both the row hashes and the column roots in the metadata. Checking the rows is not enough, because
- * the nodes verify only the columns.
+ * Returns whether the content matches both the row hashes and the column roots in the metadata. The nodes verify their slivers only against
+ * the column roots, so matching row hashes alone would not prove that the nodes store this content.
  */
 export function matchesContent(metadata: CompactMetadata, content: Uint8Array): boolean {
   const { size, symbolSize, rowSize, columnRoots, rowHashes } = metadata;

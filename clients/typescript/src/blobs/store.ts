@@ -119,8 +119,8 @@ export async function uploadChecked(
   const blobId = encoding === 'full' ? await network.computeBlobId(bytes, order.signal) : undefined;
   const receipt = await upload(inMemory(bytes));
   return afterPayment(async () => {
-    // This client does not compute a compact blob's id, because that requires erasure coding. Instead, it checks the uploaded bytes against
-    // the verified metadata of the blob that the receipt names.
+    // Computing a compact blob's id requires erasure coding, so this client does not do it. Instead, the client fetches and verifies the
+    // metadata for the receipt's blob id. It then checks the uploaded bytes against that metadata.
     const isOwn = blobId ? receipt.blobId === blobId : (await network.findCompactBlob(receipt.blobId, order.signal))?.hasContent(bytes);
     if (isOwn) return receipt;
     const actual = blobId ? `the content is blob ${blobId}` : 'its metadata does not match the content';

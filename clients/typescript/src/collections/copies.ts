@@ -39,8 +39,8 @@ export function isUsable(holding: Holding, term: Term): boolean {
 }
 
 /**
- * Returns the ledger's information about each blob. A restored ledger may list blobs that the nodes have deleted, so the gateway also
- * checks that the nodes still store each blob.
+ * Returns the ledger's information about each blob, and asks the gateway to check that the nodes still store it. A restored ledger may list
+ * blobs that the nodes have deleted.
  */
 export function probeHoldings(network: Network, blobIds: readonly string[], signal: AbortSignal | undefined): Promise<Holding[]> {
   return getHoldings(network.gateway, blobIds, network.address, signal, { probe: true });

@@ -24,7 +24,10 @@ export interface Basis {
   readonly earlier?: EarlierVersion;
 }
 
-/** Reads the previous version and chooses the new version's encoding, which stays the same unless the options specify one. */
+/**
+ * Reads the collection's previous version, and chooses an encoding for the new version. Keeps the previous encoding unless the options
+ * specify another.
+ */
 export async function readPrevious(network: Network, files: readonly HashedFile[], term: Term, options: PublishOptions): Promise<Basis> {
   const { previous, allowLeftovers, journal, signal } = options;
   const wasCompact = (await journal?.get(LAST_ENCODING)) === 'compact';
@@ -56,7 +59,10 @@ function findEncoding(packs: readonly Holding[]): BlobEncoding | undefined {
   return known.some(isCompact) ? 'compact' : 'full';
 }
 
-/** Returns the packs whose encoding suits the new version. Packs of files need `encoding`, and packs of manifest pages need `full`. */
+/**
+ * Returns the packs that already have the right encoding. That is `full` for packs that hold manifest pages, and the `encoding` argument
+ * for all others.
+ */
 function inEncoding(packs: readonly Holding[], root: Root, encoding: BlobEncoding): Holding[] {
   const ofPages = new Set(root.pages.flatMap(({ content }) => (content instanceof Uint8Array ? [] : [content.blobId])));
   return packs.filter((pack) => isCompact(pack) === (encoding === 'compact' && !ofPages.has(pack.blobId)));

@@ -24,8 +24,8 @@ export function refusingKeys(source: ContentSource, path: string): ContentSource
 }
 
 /**
- * Detects an encryption key. A key looks the same as a hash, so only `*.key` files are checked. Random bytes are almost never all
- * printable, so a file of 32 printable bytes is treated as text.
+ * Detects an encryption key. Only `*.key` files are checked, because a key looks the same as a hash. A file of 32 printable bytes counts as
+ * text, because a random key almost always contains an unprintable byte.
  */
 function isEncryptionKey(path: string, content: Uint8Array): boolean {
   if (!/\.key$/i.test(path)) return false;

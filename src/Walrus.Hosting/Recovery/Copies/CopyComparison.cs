@@ -15,15 +15,15 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
         : $"walrus restore --from-disks --data {Quote(options.DataFolder!)}";
 
     /// <summary>
-    /// Reads each recovery copy's <c>CopyMark</c>, which records where the copy ends. If a copy cannot be read now, the server compares it
-    /// with the ledger later, before writing to that copy.
+    /// Reads each recovery copy's <c>CopyMark</c>, which records where the copy ends. Skips unreadable copies. The server compares a
+    /// skipped copy with the ledger later, before it writes to that copy.
     /// </summary>
     public static async Task<CopyComparison> ReadAsync(ServerOptions options, CancellationToken cancellationToken) =>
         new(options, options.Ledger is null ? await StoredCopy.FindAllAsync(options, static _ => { }, cancellationToken) : []);
 
     /// <summary>
-    /// Throws if a recovery copy exists. This prevents a server with an empty ledger from creating a new network in place of the old one.
-    /// The server never restores the copy automatically, because the ledger may only be on a disk that is not mounted.
+    /// Throws if a recovery copy exists, so that a server with an empty ledger does not replace the old network with a new one. The server
+    /// never restores the copy automatically, because the real ledger may still exist on a disk that is not mounted.
     /// </summary>
     public void RequireNone(string place)
     {
@@ -36,14 +36,15 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
     }
 
     /// <summary>
-    /// Throws if this ledger is older than a recovery copy, or if another ledger has since been rebuilt from these disks.
+    /// Throws if the server's ledger is outdated. It is outdated if a recovery copy is ahead of it, or if a replacement ledger has been
+    /// rebuilt from the server's disks.
     /// </summary>
     /// <param name="restored">The time at which the ledger was restored, if it was.</param>
     /// <param name="isNewRestore">Whether this is the first start since that restore.</param>
     public async Task CheckAsync(ILedgerJournal journal, DateTimeOffset? restored, bool isNewRestore, CancellationToken cancellationToken)
     {
-        // An older ledger normally needs --ledger-was-restored. A cluster needs no flag right after a restore, because the restore could
-        // not discard the recovery copies on other hosts.
+        // Starting with a ledger that is older than a recovery copy requires --ledger-was-restored. A cluster's first start after a restore
+        // is exempt, because the restore command cannot discard the newer copies on other hosts.
         bool isDeliberate = options.LedgerWasRestored || (isNewRestore && options.IsCluster);
         foreach (DateTimeOffset takeover in ListTakeovers().Where(takeover => !(restored >= takeover)))
         {

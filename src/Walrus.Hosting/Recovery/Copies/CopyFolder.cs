@@ -8,7 +8,7 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Opens, replaces and removes the recovery copy on one disk. Never destroys a copy if it has blocks that the ledger lacks.
+/// Opens, replaces and removes the recovery copy on one disk. A copy that has blocks missing from the ledger is never destroyed.
 /// </summary>
 internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, ILogger logger)
 {
@@ -40,8 +40,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Moves a damaged recovery copy aside. The server's original data may be damaged too, so the old copy stays until a new one is
-    /// complete.
+    /// Moves a damaged recovery copy aside. The copy is kept until its replacement is complete, because the server's live data may also be
+    /// damaged.
     /// </summary>
     public void SetAsideDamaged(string damage)
     {
@@ -67,8 +67,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Reads where the recovery copy ends, or returns null if there is no copy. A copy with blocks that the ledger lacks normally causes an
-    /// exception. If the operator has discarded that copy, this method moves it aside and returns null instead.
+    /// Returns the end position of the recovery copy, or null if there is no copy. Throws if the copy has blocks that the ledger lacks.
+    /// However, if the operator has chosen to discard such a copy, moves it aside and returns null.
     /// </summary>
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {
@@ -110,8 +110,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         if (!original.Bytes.Span.SequenceEqual(last.Bytes.Span))
             return false;
 
-        // The last record may be just a clock change, which can be identical in two different journals. Therefore compare the last block
-        // too.
+        // Equal last records do not prove that the journals match, because two different journals can end with the same clock change. So
+        // also check that the ledger contains the copy's last block.
         return await JournalBlocks.FindLastAsync(copy, cancellationToken) is not { Header: var block }
             || (await JournalBlocks.FindAsync(source.Journal, block.Height, cancellationToken))?.Header == block;
     }

@@ -13,8 +13,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Describes the S3 change log in a recovery copy. Records where the log ends, which position in the ledger's journal matches that end, and
-/// when the log was copied.
+/// Describes a recovery copy's log of S3 changes. <c>End</c> is where the log ends, and <c>Position</c> is the matching position in the
+/// ledger's journal. <c>Time</c> is when the log was copied.
 /// </summary>
 internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
 {
@@ -24,8 +24,8 @@ internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset
 }
 
 /// <summary>
-/// Records where a recovery copy ends. This record is written after the data, so it always describes a journal and an S3 catalog that match
-/// each other. Bytes beyond the recorded end are not part of the copy.
+/// Marks where a recovery copy ends. Any bytes beyond that point are not part of the copy. The mark is written only after the ledger's
+/// journal and S3's catalog have been copied, so it always points to matching versions of the two.
 /// </summary>
 /// <param name="Position">The number of journal records.</param>
 /// <param name="Block">The header of the last block, in BCS.</param>

@@ -67,8 +67,8 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
     }
 
     /// <summary>
-    /// Checks one slice of the journal. Returns the position of the next slice, or 0 at the end of a pass. The copy's other files are
-    /// checked with the last slice.
+    /// Checks one slice of the recovery copy's journal, and returns the position of the next slice. After the last slice, checks the copy's
+    /// other files and returns 0.
     /// </summary>
     private async Task<long> CheckSliceAsync(long position, ReadPace pace, CancellationToken cancellationToken)
     {

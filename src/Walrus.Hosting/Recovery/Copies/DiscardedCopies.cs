@@ -3,9 +3,9 @@ using Walrus.Hosting.Backups;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Lists the items that the operator has discarded by restoring an older ledger. An item is either a recovery copy, or a record that the
-/// data folder was rebuilt from the disks. The list is kept in the data folder, because the disks may be read-only. The server moves a
-/// discarded copy aside once the copy's disk is writable.
+/// Remembers what the operator discarded by restoring an older ledger: recovery copies, and records of earlier rebuilds of the data folder.
+/// The list is kept in the data folder, because the sliver disks may be read-only. The server moves a discarded copy aside once its disk is
+/// writable.
 /// </summary>
 internal sealed class DiscardedCopies(string data)
 {

@@ -5,9 +5,9 @@ using Walrus.Storage.Devices;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// The recovery copy on one disk. Each disk has its own task for writing. Updates that arrive while that task is busy are skipped. A hung
-/// disk therefore blocks no other disk and builds up no queue. Only <c>RecoveryCopies</c> calls the methods, but any thread may read the
-/// properties.
+/// Maintains the recovery copy on one disk. Each disk is written by its own task, so a hung disk cannot block the others. Updates are
+/// skipped while the task is busy, so no queue builds up. Only <c>RecoveryCopies</c> calls this class's methods, but any thread may read
+/// its properties.
 /// </summary>
 internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger logger)
 {

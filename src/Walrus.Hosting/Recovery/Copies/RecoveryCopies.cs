@@ -51,8 +51,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         ? $"current on {string.Join(", ", current.Select(static copy => copy.Disk.Name))}"
         : "no copy is current";
 
-    // Once the committee agrees on blocks by consensus, the other operators have the ledger too. A ledger that was restored from a recovery
-    // copy would conflict with theirs, so no copies are made.
+    // Make no recovery copies if the committee agrees on blocks by consensus. The other operators then have their own copies of the ledger,
+    // and a restored ledger would conflict with those.
     private int Wanted => _replica.OrdersByCommittee ? 0 : _disks.WantedCopies;
 
     private bool IsPromised => Wanted > 0 && _disks.AreEnough;
@@ -133,8 +133,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Returns whether the slivers that a ledger change deletes may be erased yet. Normally, the change must first reach every recovery
-    /// copy that is up to date.
+    /// Returns whether nodes may now erase the slivers of blobs that a ledger change has removed. Normally, they must wait until every
+    /// recently updated recovery copy contains that change.
     /// </summary>
     private bool Allows(Func<LedgerPlace, bool> hasChange)
     {
@@ -143,8 +143,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         if (Array.FindAll(holders, static copy => copy.IsRecent) is [_, ..] recent)
             return recent.All(HasChange);
 
-        // No recovery copy is up to date. Do not wait forever for one to catch up, because a server whose disks are full must erase slivers
-        // to free space.
+        // No recovery copy is up to date. Limit the wait for a copy to catch up. Waiting prevents the server from erasing slivers, which it
+        // must do to free space on full disks.
         return holders.Any(HasChange)
             || holders.All(static copy => copy.HasFailed)
             || _source.Time.GetElapsedTime(Volatile.Read(ref _recentAt)) > _source.Limits.Alarm;
@@ -189,8 +189,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Takes the final recovery point at shutdown. The point covers all blocks, including empty ones, so that a restored ledger is not
-    /// behind the storage nodes.
+    /// Takes the final recovery point at shutdown. Even empty blocks must be copied this time, so that a restored ledger is not behind the
+    /// storage nodes.
     /// </summary>
     private async Task<RecoveryPoint?> TakeLastPointAsync(CancellationToken limit)
     {

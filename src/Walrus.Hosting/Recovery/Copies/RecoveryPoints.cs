@@ -40,9 +40,9 @@ internal sealed class RecoveryPoints(
         && (services.GetRequiredService<ISqlEngine>().MayExist || services.GetRequiredService<BlobAccount>().WasUsed);
 
     /// <summary>
-    /// Captures the ledger and S3's catalog. Returns null if the catalog cannot be read. Capturing only the ledger would be risky, because
-    /// the previously captured catalog may refer to blobs that have since been deleted. However, if the failure persists, this method does
-    /// capture only the ledger.
+    /// Captures the ledger and S3's catalog. If the catalog cannot be read, returns null, because the previously captured catalog may refer
+    /// to blobs that the current ledger has deleted. The ledger is captured alone only if the failure persists, or if S3 has been
+    /// unavailable since startup.
     /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {
@@ -59,8 +59,8 @@ internal sealed class RecoveryPoints(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             NamesFailure = $"S3's names cannot be copied. {failure.Message}";
-            // If S3's database has been unavailable since startup, S3 cannot have deleted any blobs. The ledger can then safely be copied
-            // without waiting for the database.
+            // It is safe to copy the ledger without S3's database if that database has been unavailable since startup. S3 cannot have
+            // deleted any blobs in that time.
             bool mayDelete = _hadNames || failure is not S3Exception;
             if (mayDelete && _time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
                 return null;

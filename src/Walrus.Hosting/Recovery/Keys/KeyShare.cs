@@ -9,8 +9,8 @@ using Walrus.Storage.Devices;
 namespace Walrus.Hosting.Recovery.Keys;
 
 /// <summary>
-/// The key data on one disk: the encrypted key files, and one share of the recovery key. Any two shares yield that key, which decrypts the
-/// files. All shares of one recovery key form a generation.
+/// The key data on one disk: the encrypted key files, and one share of the recovery key that decrypts them. Any two shares are enough to
+/// rebuild the recovery key. The set of all shares of one recovery key is called a generation.
 /// </summary>
 /// <param name="Number">The generation's sequence number. Newer generations have higher numbers.</param>
 /// <param name="Generation">A random id for the recovery key. It is also the name of the share's file.</param>

@@ -11,9 +11,9 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Hosting.Recovery.Keys;
 
 /// <summary>
-/// Stores one share of the keys on each device. Any two shares of the same generation can recover the keys. A new generation is created at
-/// each start, and whenever the disks or the keys change. The share on a discarded or cloned disk then cannot be combined with newer ones.
-/// The old generation is erased only when every working disk has the new one.
+/// Splits the server's keys into shares, and stores one share on each device. Any two shares of the same generation can recover the keys. A
+/// new generation is created at each start, and whenever the disks or the keys change. This prevents anyone from combining a discarded or
+/// cloned disk's share with a newer share. The old generation is erased only after every working disk has the new one.
 /// </summary>
 internal sealed class KeyShares(
     ServerOptions options, RecoveryDisks disks, RecoveryLimits limits, LedgerFounding founding, NetworkClock clock) : IJob
@@ -57,8 +57,8 @@ internal sealed class KeyShares(
     }
 
     /// <summary>
-    /// Returns the value of <c>--keys-on-disks</c>. If the option was set to false, that choice is remembered across restarts. This
-    /// prevents an old disk that still has a key share from turning the feature on again when it is reconnected.
+    /// Returns the value of <c>--keys-on-disks</c>, and remembers a value of false across restarts. Otherwise, reconnecting an old disk
+    /// that still holds a key share would turn the feature back on.
     /// </summary>
     private bool? RecallChoice()
     {
@@ -98,8 +98,8 @@ internal sealed class KeyShares(
     }
 
     /// <summary>
-    /// Returns the files in the keys folder, merged with the older files from the key shares on the disks. If a file has vanished from the
-    /// folder, the shares may hold its only copy.
+    /// Returns the files in the keys folder, plus any older key files that can be rebuilt from the shares on the disks. The shares may hold
+    /// the only copy of a file that is missing from the folder.
     /// </summary>
     private KeyFiles CollectFiles()
     {

@@ -13,15 +13,15 @@ namespace Walrus.Node.Healing;
 internal interface IColumnDecode : IAsyncDisposable
 {
     /// <summary>
-    /// Decodes only the wanted columns, without verifying the input. Returns true if the results match their Merkle roots. After a
-    /// mismatch, call <see cref="TryRunAsync"/> to find out whether a node sent bad data or the blob is inconsistent.
+    /// Decodes only the columns of the requested shards, without verifying the input. Returns true if the decoded columns match their
+    /// Merkle roots. If they do not, call <see cref="TryRunAsync"/> to find out whether a node sent bad data or the blob is inconsistent.
     /// </summary>
     /// <exception cref="BlobUnavailableException">Too few columns are available.</exception>
     Task<bool> TryDecodeWantedAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work);
 
     /// <summary>
-    /// Decodes and re-encodes the whole blob from verified input. Returns false if the blob is inconsistent, in which case the columns must
-    /// not be stored. This method can be called more than once.
+    /// Rebuilds the wanted columns by decoding the whole blob from verified input and encoding it again. Returns false if the blob is
+    /// inconsistent. The rebuilt columns must then not be stored. This method can be called more than once.
     /// </summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
     Task<bool> TryRunAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work);

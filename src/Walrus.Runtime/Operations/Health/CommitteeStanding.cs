@@ -107,8 +107,8 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         : IsExpelled(machine, node.Id) ? Exclusion.Expelled
         : Exclusion.LowStake;
 
-    // Anyone can register a URL, and users paste this command into a shell. If the URL contains special characters, show a placeholder
-    // instead.
+    // Replaces the URL with a placeholder if the URL contains special characters. Anyone can register a node's URL, and users paste the
+    // returned command into a shell.
     private string FormatReturnCommand()
     {
         bool isPlain = Url.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '.' or '-' or '_');

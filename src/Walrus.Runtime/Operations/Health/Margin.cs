@@ -90,8 +90,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // Nodes report only a sample of their unreadable blobs. Therefore assume that blobs with the full encoding are intact only if the
-        // sample has none of them and they can survive another failure.
+        // Nodes report only a sample of their unreadable blobs, so the sample alone cannot prove that blobs with the full encoding are
+        // intact. Therefore also require that this encoding can tolerate one more failure.
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 
@@ -101,8 +101,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
             int complete = CountOf(
                 needed, member => member is { ServesReads: true, HasRepairs: false } && !Layout.Rebuilding.Contains(member.Name));
 
-            // Nodes under repair add no redundancy, but they still serve reads. If reads depend on them, the result is 0 instead of
-            // negative.
+            // Nodes under repair add no redundancy, but they still serve reads. If reads work only with their help, report that 0 more
+            // failures are tolerated. A negative number would mean that reads already fail.
             return Math.Max(complete, Math.Min(0, CountOf(needed, static member => member.ServesReads)));
         }
 

@@ -203,8 +203,8 @@ internal sealed class NetworkSurvey(
         ProbeResult[] withDuties = await probe.QueryAsync(NodesWithDuties, CancellationToken.None);
         ProbeResult[] former = await asking;
 
-        // If a member is missing data, recent former members may still have it, so query them too. A member can be missing data even after
-        // it has attested, for example if its disk is full.
+        // If a committee member lacks data, query the nodes that recently left the committee, because they may still have that data. A
+        // member can lack data even after reporting that its shards are synced, for example if its disk is full.
         if (replica.Read(machine => withDuties.Any(
             result => IsIncompleteMember(machine, result) && (result.IsReachable || machine.HasCompactBlobs()))))
             former = [.. former, .. await probe.QueryAsync(RecentFormerMembers, CancellationToken.None)];

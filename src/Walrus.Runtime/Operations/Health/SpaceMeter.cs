@@ -20,8 +20,8 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         (double)code.Shards / code.SecondarySymbols + (type == EncodingType.Compact ? 0 : (double)code.Shards / code.PrimarySymbols);
 
     /// <summary>
-    /// Returns how many encoded bytes fit on the disks. The fullest nodes set the limit: a compact blob must fit on every shard, and other
-    /// blobs on a quorum. Nodes outside these processes are assumed to have unlimited space.
+    /// Returns how many encoded bytes fit on the disks. The fullest nodes set the limit. A compact blob needs space on every shard, while
+    /// other blobs need space only on a quorum. Nodes outside the given processes are assumed to have unlimited space.
     /// </summary>
     public static double FindDiskLimit(IEnumerable<ProcessSpaceBody> processes, int shards, EncodingType type) => FindDiskLimit(
         processes.SelectMany(static process => process.Nodes ?? (process.FreeBytes is { } free ? [new(process.Shards, free)] : [])),
@@ -73,8 +73,9 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     }
 
     /// <summary>
-    /// Returns the encoded bytes that fit on this process's disks, or the shortfall as a negative number. Each disk must keep
-    /// <c>Reserve * (1 + margin)</c> bytes free. Nodes without a working disk are ignored, because freeing space would not help them.
+    /// Returns how many more encoded bytes fit on this process's disks. Each disk must keep <c>Reserve * (1 + margin)</c> bytes free, and a
+    /// negative result shows how much of that space is missing. Ignores nodes without a working disk, because freeing space would not help
+    /// them.
     /// </summary>
     public double MeasureRoom(EncodingType type, double margin)
     {

@@ -38,7 +38,10 @@ internal interface IWakingJob : IJob
 {
     TimeSpan IJob.Period => TimeSpan.FromSeconds(1);
 
-    /// <summary>Completes at the next wake-up. The runner calls this before a step, so a wake-up during the step is not lost.</summary>
+    /// <summary>
+    /// Returns a task that completes when the job is next woken. The job runner calls this method before each step, so that it does not
+    /// miss a wake-up during the step.
+    /// </summary>
     Task NextWakeUp();
 }
 

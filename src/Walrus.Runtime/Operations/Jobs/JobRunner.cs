@@ -27,7 +27,8 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
     public string? Failure => _status.Failure;
 
     /// <summary>
-    /// Runs a job without adding it to a registry. Public job classes use this when an application starts them as background services.
+    /// Runs a job without adding it to a job registry. A public job class calls this method when an application hosts that class as a
+    /// background service.
     /// </summary>
     public static async Task RunAloneAsync(IJob job, LedgerReplica replica, TimeProvider time, ILogger logger, CancellationToken stopping)
     {

@@ -18,7 +18,8 @@ internal static class JobServices
     {
         services.TryAddSingleton<JobRegistry>();
         services.TryAddSingleton<TJob>();
-        // Do not register a BackgroundService job as a hosted service, because it would start a second runner of its own.
+        // If the job is a BackgroundService, do not register it as a hosted service. The job would start its own runner in addition to the
+        // one registered below.
         if (typeof(TJob).IsAssignableTo(typeof(IHostedService)) && !typeof(TJob).IsAssignableTo(typeof(BackgroundService)))
             services.AddSingleton(static provider => (IHostedService)provider.GetRequiredService<TJob>());
         return services.AddSingleton<IHostedService>(static provider => provider.CreateRunner(provider.GetRequiredService<TJob>()));

@@ -5,13 +5,13 @@ using Walrus.Grains.Time;
 namespace Walrus.S3.Content.Room;
 
 /// <summary>
-/// Tells <see cref="StoreBudget"/> how many bytes a write may add to the disks of this process's nodes. A node refuses all blobs once its
-/// disk's free space falls to a minimum. Uploads are refused before that happens, so that a rewrite and a snapshot still fit.
+/// Tells <see cref="StoreBudget"/> how many bytes a write may add to the local nodes' disks. A node refuses all blobs once its disk is
+/// nearly full. S3 refuses uploads earlier, so that it still has space to rewrite a blob and save a snapshot.
 /// </summary>
 internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 {
-    // The time until the measured free space reflects a file that was moved. Until then, this class subtracts the moved bytes from the
-    // measurement, so that further moves cannot overfill the disks.
+    // How long it takes for a moved file to show up in the measurement of free space. During this time, the file's size is subtracted from
+    // the measurement, so that further moves cannot overfill the disks.
     private static readonly TimeSpan MeasurementDelay = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();

@@ -19,7 +19,8 @@ internal sealed class StoreBudget(
 {
     public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
 
-    // These are fractions of the capacity. If moving files to new blobs increases the used space, UploadShare must remain free for uploads.
+    // These are fractions of the capacity. Moving files to new blobs can increase the used space. Such a move must leave UploadShare free
+    // for uploads.
     private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
 
     // The approximate size of a small file's rows, in the database and in a snapshot.
@@ -44,8 +45,8 @@ internal sealed class StoreBudget(
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
     /// <summary>
-    /// The space that must be freed before uploads can resume, or null if enough of the reserve is left. The reserve can be missing if the
-    /// server became full while running an older release.
+    /// The space that must be freed before uploads can resume, or null if enough space is left for rewrites and snapshots. An older release
+    /// may have filled the server without reserving space for them.
     /// </summary>
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
@@ -56,20 +57,20 @@ internal sealed class StoreBudget(
     public bool AreDisksFull => RoomOnDisks < (_refused?.DiskBytes ?? 1);
 
     /// <summary>
-    /// Whether there is enough space to rewrite blobs that are protected by a backup hold. The old blobs remain until the hold ends, so
-    /// such a rewrite frees no space before then.
+    /// Whether there is enough space to rewrite the blobs that a backup holds. Such a rewrite needs extra space, because the old blobs
+    /// cannot be deleted until the hold ends.
     /// </summary>
     public bool IsPlentiful =>
         Fits(new Demand(Share(PlentifulShare), (long)(PlentifulShare * _backlog.Usage.Units * BlobSizes.UnitBytes), Uploading));
 
     /// <summary>
-    /// Whether the small files in the database must be packed into blobs now. A snapshot copies files that are not yet packed, and there
-    /// may be too little space to store them twice.
+    /// Whether the small files in the database must be packed into blobs now, because space is short. Otherwise, a snapshot would copy them
+    /// before they are packed, and they would be stored twice.
     /// </summary>
     public bool MustPack => _backlog.Usage.PendingFiles > 0 && !HasRoomToWait(setup.Settings.InlineBytes);
 
     /// <summary>
-    /// Whether a snapshot would need more than half of the reserved capacity to copy the small files that are not yet packed.
+    /// Whether the small files that wait to be packed would take more than half of the reserved capacity if a snapshot included them.
     /// </summary>
     public bool HasManyWaitingFiles => RoomForWaitingFiles > Reserve / 2;
 
@@ -111,18 +112,22 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>
-    /// Uses an actual snapshot to update the estimated size of a catalog entry, because keys and metadata vary in length.
+    /// Updates the estimated size of a catalog entry from the size of a full snapshot. A fixed estimate would be inaccurate, because object
+    /// keys and metadata vary in length.
     /// </summary>
     public void RecordFullSnapshot(long length, long rows)
     {
-        // Besides rows, a snapshot contains column names and small files that are not yet packed. Update the estimate only if rows make up
-        // most of the snapshot.
+        // Update the estimate only if catalog rows make up most of the snapshot. A snapshot also contains column names and small files that
+        // wait to be packed, which would distort the estimate.
         long rowBytes = length - _backlog.Usage.PendingBytes;
         if (rows >= 200 && rowBytes > length / 2)
             _bytesPerEntry = Backlog.RowsPerEntry * rowBytes / rows + 1;
     }
 
-    /// <summary>Returns the maximum total size of the files in one blob. The limit ensures that a rewrite fits in the reserve.</summary>
+    /// <summary>
+    /// Returns the maximum total size of the files in one blob. The size is limited so that the blob can later be rewritten within
+    /// <c>Reserve</c>, the space that uploads must leave free.
+    /// </summary>
     public long PackBytes(BucketEncoding encoding)
     {
         long slivers = Math.Min(Share(MaxReserveShare / 2), Share(MaxReserveShare) - RoomForChanges - sizes.SnapshotRoom);
@@ -150,8 +155,8 @@ internal sealed class StoreBudget(
         long needed = demand.Bytes + RoomToLeave(demand.Plan);
         if (!account.HasSpaceFor(needed))
         {
-            // Renewals can take more space than the network's capacity, so the subtraction below is unreliable. If the result is not
-            // positive, report all the needed bytes as missing.
+            // Renewals can push the used space above the network's capacity, so this subtraction can underestimate the shortage. If the
+            // result is zero or negative, report all the needed bytes as missing.
             long missing = needed - account.UnsoldBytes - account.SpareBytes;
             return new Shortage(missing > 0 ? missing : needed, IsOnDisks: false);
         }
@@ -165,8 +170,7 @@ internal sealed class StoreBudget(
         !Fits(new Demand(Math.Max(Share(UploadShare), _refused?.Bytes ?? 0) - freeing, (_refused?.DiskBytes ?? 1) - freeing, Uploading));
 
     /// <summary>
-    /// Sets space aside for a blob until the result is disposed. Returns null if the blob does not fit in the space that other callers have
-    /// left.
+    /// Claims space for a blob, or returns null if there is not enough unclaimed space. Dispose the result to release the claim.
     /// </summary>
     public IDisposable? TryClaim(Demand demand)
     {
@@ -268,8 +272,8 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>
-    /// Returns the capacity that must remain free after a write. When the network is nearly full, the writes that must leave the least
-    /// space are refused last.
+    /// Returns the capacity that must remain free after a write. A smaller result gives the write a higher priority when the network is
+    /// nearly full.
     /// </summary>
     private long RoomToLeave(StorePlan plan) => plan switch
     {
@@ -295,7 +299,8 @@ internal sealed class StoreBudget(
         {
             bool isInline = length <= setup.Settings.InlineBytes && CanWaitInDatabase(length);
 
-            // A locked object also needs a blob for its lock record. Include that cost now, because the lock cannot be undone later.
+            // An object's lock is recorded in a separate blob. Count that blob's cost before accepting the upload, because a lock cannot be
+            // undone.
             long units = (isInline ? 0 : sizes.UnitsFor(length, plan.Encoding)) + (plan.LockedEpoch is null ? 0 : sizes.UnitsFor(0));
             Admission admission = new(this, isInline ? length : 0, isInline, units);
             _unitsInFlight += units;
@@ -309,8 +314,8 @@ internal sealed class StoreBudget(
         && HasRoomToWait(_inlineBytesInFlight + length);
 
     /// <summary>
-    /// Returns whether there is enough space to keep a file in the database and pack it later. A snapshot may copy the file before it is
-    /// packed, so its size counts twice.
+    /// Returns true if there is enough space to keep a file in the database and pack it into a blob later. The file's size counts twice,
+    /// because a snapshot of the database may store a second copy in the meantime.
     /// </summary>
     private bool HasRoomToWait(long length)
     {

@@ -57,8 +57,8 @@ internal sealed class BlobMerger(
     }
 
     /// <summary>
-    /// Merges small blobs now if the upload would leave too little space to merge them later. This happens only on a very small network,
-    /// where a merge does not fit in <c>StoreBudget.Reserve</c>.
+    /// Merges small blobs before an upload if there would be too little space to merge them afterwards. Only a very small network needs
+    /// this, because its spare space (<c>StoreBudget.Reserve</c>) is too small for a merge.
     /// </summary>
     public async Task MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
     {

@@ -10,9 +10,9 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>
-/// Frees the space of deleted files by moving the remaining files out of their blob. Normally a blob is rewritten only when most of its
-/// bytes are deleted. When space is short, blobs with fewer deleted bytes are rewritten too, starting with the emptiest. Each method
-/// returns the number of files moved.
+/// Frees the space of deleted files by rewriting blobs. A rewrite moves a blob's remaining files to a new blob. Normally, a blob qualifies
+/// only when most of its bytes belong to deleted files. When space is short, fuller blobs also qualify, and the emptiest go first. Each
+/// method returns the number of files moved.
 /// </summary>
 internal sealed class BlobRewriter(
     CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, MoveWriter writer, CompactStores compact,
@@ -85,12 +85,13 @@ internal sealed class BlobRewriter(
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
             return onlyHolds;
 
-        // Advise freeing enough space for the largest blob plus a full snapshot, because a snapshot may be taken before the rewrite.
+        // The message asks for enough space to hold the largest blob and a full snapshot, because a snapshot may be taken before the blob
+        // is rewritten.
         SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
         if (!budget.Fits(DemandOf([smallest])) && budget.FindShortage(DemandOf([largest]).Plus(budget.FullSnapshot)) is { } shortage)
         {
-            // The message advises deleting objects that were uploaded one after another. Their first and last blobs may also hold other
-            // objects, and would then not be freed. Add the size of two blobs to make up for that.
+            // Ask the user to delete an extra two blobs' worth of objects. Objects that were uploaded one after another fill a series of
+            // blobs. The first and last of those blobs may also hold other objects, so they may not be freed.
             string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, largest.Encoding) + 2 * largest.Live);
             return $"Deleted objects share blobs with others, and freeing them needs {shortage} over all nodes. Add that much, or delete "
                 + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();
@@ -137,8 +138,8 @@ internal sealed class BlobRewriter(
     }
 
     /// <summary>
-    /// Chooses the blobs to rewrite together. Takes the first blob whose files fit in the free space, and then adds compatible blobs whose
-    /// files fit in the same new blob.
+    /// Chooses the blobs to merge into one new blob. Starts with the first candidate that there is enough free space to rewrite. Then adds
+    /// every compatible candidate whose files still fit.
     /// </summary>
     private async Task<List<SparseBlob>> ChooseAsync(List<SparseBlob> candidates, CancellationToken cancellationToken)
     {

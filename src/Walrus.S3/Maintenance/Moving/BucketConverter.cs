@@ -58,8 +58,8 @@ internal sealed class BucketConverter(
 
         bool isHeld = await catalog.QueryAsync(db => db.IsAnyHeldAsync([.. blobs.Select(static blob => blob.Id)]));
 
-        // Some free space is held in reserve. A conversion may use that reserve only if it frees more space than it takes. Any other
-        // conversion must leave room for uploads.
+        // A conversion that increases disk usage must leave room for uploads. Only a conversion that saves space may use the free space
+        // that is kept in reserve.
         plan = plan with { Grows = isHeld || wanted == BucketEncoding.Full };
         string remedy = isHeld ? "Release the hold of a backup, which keeps the old blobs" : "Delete objects";
         return budget.FindShortage(budget.DemandOfFiles(blobs[0].Live, plan)) is { } shortage

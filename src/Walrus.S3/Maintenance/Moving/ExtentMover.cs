@@ -76,8 +76,8 @@ internal sealed class ExtentMover(
     }
 
     /// <summary>
-    /// Moves files into permanent blobs with the full encoding. This runs even while other moves are paused, because the user has already
-    /// been told that the files are locked.
+    /// Enforces Object Lock by moving files into permanent blobs, which use the full encoding. This move runs even while other moves are
+    /// paused, because S3 has already told the user that the files are locked.
     /// </summary>
     public async Task LockAsync(long bucket, IEnumerable<Extent> files, long lockedEpoch, CancellationToken cancellationToken)
     {
@@ -106,7 +106,7 @@ internal sealed class ExtentMover(
         bool isMerge = plan.Purpose == StorePurpose.Merge;
         BucketEncoding encoding = isMerge || plan.Purpose == StorePurpose.Rewrite ? plan.Encoding : ChooseEncoding(encodings, files.Key);
 
-        // Files that were in a pack are moved to another pack, because a quilt may not be able to hold that many files.
+        // If any of the files comes from a pack, write a pack again, because there may be more files than a quilt can hold.
         bool wasPack = files.Any(static file => file.Location!.Offset is not null);
         return new StorePlan(plan.Purpose, encoding)
         {

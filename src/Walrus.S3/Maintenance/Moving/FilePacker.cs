@@ -57,8 +57,8 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
     }
 
     /// <summary>
-    /// Returns only as many files as fit in one blob, because an upload may be waiting for the packing to finish. Packing all files could
-    /// take a long time, since a restore can leave large files in the database.
+    /// Returns only as many files as fit in one blob. This keeps packing quick, because an upload may be waiting for it. Packing all files
+    /// could take a long time after a restore, which can leave large files in the database.
     /// </summary>
     private List<ExtentSummary> TakeFirstBlob(List<ExtentSummary> files)
     {

@@ -4,8 +4,8 @@ using Walrus.Grains.Health;
 namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>
-/// Stops files from being moved to new blobs if any process of the cluster may have been started with the wrong disks. A move would put the
-/// only copy of an object on those disks, and the object would be lost when the operator brings back the original disks.
+/// Stops S3 from moving files to new blobs while any process of the cluster is suspected of using the wrong disks. A move would put a
+/// file's only copy on the wrong disks. The file would then be lost when the operator mounts the correct disks again.
 /// </summary>
 internal sealed class MovePause(NetworkSurvey survey)
 {

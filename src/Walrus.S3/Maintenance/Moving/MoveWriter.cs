@@ -31,8 +31,8 @@ internal sealed class MoveWriter(
         }
         catch (S3Exception refusal) when (refusal.IsOutOfRoom)
         {
-            // Ignore the lack of space for the snapshot. The caller's blob may be smaller and still fit. If not, it fails with its own
-            // error.
+            // The snapshot does not fit, but the caller's blob may be small enough, so continue. If the blob does not fit either, storing
+            // it will report the error.
             return false;
         }
     }

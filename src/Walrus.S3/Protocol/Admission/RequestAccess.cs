@@ -41,8 +41,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     private const int MostQuestions = 5;
 
     /// <summary>
-    /// Builds an access check that can be repeated during a long-running request. The policy may change in the meantime, so the check
-    /// includes every value that a policy condition could test.
+    /// Builds an access check that can be repeated during a long-running request. It captures every value that a policy condition could
+    /// test, because the policy may gain new conditions while the request runs.
     /// </summary>
     public static AccessRequest AskForLater(S3Request request)
     {
@@ -84,7 +84,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     }
 
     /// <summary>
-    /// Throws if the key's policy explicitly denies a setting of a new bucket. The settings do not need an Allow statement.
+    /// Throws if the request gives a new bucket a setting that the access key's policy explicitly denies. No Allow statement is needed for
+    /// these settings.
     /// </summary>
     public static void RefuseDeniedSettings(S3Request request, Bucket created)
     {
@@ -166,8 +167,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         return values.Where(static pair => pair.Value is not null)
             .ToImmutableDictionary(static pair => pair.Key, static pair => pair.Value!);
 
-        // Operations other than listings ignore these parameters, so a client could add them just to satisfy a policy condition. Conditions
-        // therefore see the parameters only in listing requests.
+        // Pass these parameters to policy conditions only if the request is a listing. Other operations ignore the parameters, so a client
+        // could add them just to satisfy a condition.
         string? OfListing(string name) => request.Parameter(name) is { } value && IsListing(request) ? value : null;
     }
 

@@ -30,7 +30,8 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
     }
 
     /// <summary>
-    /// Creates a key whose properties are in the body. Earlier releases would ignore the body of a POST, so this operation uses PUT.
+    /// Creates an access key from the properties in the request body. This operation uses PUT because earlier releases would accept a POST
+    /// but ignore its body.
     /// </summary>
     public Task PutAsync(S3Request request)
     {
@@ -98,7 +99,8 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
     }
 
     /// <summary>
-    /// Returns the user of a new key. If the request specifies buckets but no user, the user is the owner of the buckets.
+    /// Returns the user to whom a new access key will belong. If the request specifies buckets but no user, returns the owner of those
+    /// buckets.
     /// </summary>
     private async Task<string> FindUserAsync(S3KeyOrder order)
     {

@@ -9,8 +9,8 @@ namespace Walrus.S3.Protocol.Endpoints;
 internal static class MinioAdministration
 {
     /// <summary>
-    /// Returns whether the request is a call to MinIO's admin API. The user agent is checked too, so that ordinary S3 clients can still use
-    /// object keys that look like the API's paths.
+    /// Returns whether the request is a call to MinIO's admin API. Both the path and the user agent must match, so that ordinary S3 clients
+    /// can still use object keys that look like admin paths.
     /// </summary>
     public static bool IsCalledBy(S3Request request) => request.BucketName == "minio"
         && request.Key.Split('/') is ["admin" or "kms", ['v', >= '0' and <= '9'], _, ..]

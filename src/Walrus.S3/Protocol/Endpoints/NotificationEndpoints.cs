@@ -108,10 +108,10 @@ internal sealed class NotificationEndpoints(
     }
 
     /// <summary>
-    /// Returns whether to keep the connection alive with ping messages. A client may mistake a ping for an event, so the default is to send
-    /// space characters instead.
+    /// Returns whether this client needs ping messages to keep its connection alive. Other clients receive space characters, because they
+    /// might mistake a ping for an event.
     /// </summary>
-    /// <remarks>After <c>stop()</c>, minio-js disconnects only when a line arrives. It therefore gets pings without asking.</remarks>
+    /// <remarks>minio-js always gets pings, because after <c>stop()</c> it stays connected until it receives a line.</remarks>
     private static bool NeedsPings(S3Request request) => request.Number("ping") is not null || IsFrom(request, "minio-js");
 
     private static bool IsFrom(S3Request request, string library) =>

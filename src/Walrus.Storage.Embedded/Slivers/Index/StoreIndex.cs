@@ -75,7 +75,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         }
     }
 
-    /// <summary>Applies a change. If the index fails, throws instead of rebuilding it. Must run on the write queue.</summary>
+    /// <summary>
+    /// Applies a change to the index. If the index fails, this method throws and does not rebuild the index. Must run on the write queue.
+    /// </summary>
     /// <exception cref="IndexFailedException">The index cannot be written.</exception>
     public void ChangeOrThrow(Action<IndexContents> change) => change(_contents);
 

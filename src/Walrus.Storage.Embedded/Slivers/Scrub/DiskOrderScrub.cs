@@ -32,8 +32,8 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
         return ScrubCursor.Parse(saved.Bytes, store.StoreId);
     }
 
-    // Save through the write queue, because the queue rejects work after the store is closed. A late save could otherwise write to another
-    // disk that has been mounted at the same folder.
+    // Save the cursor through the write queue, which rejects work once the store is closed. After the store closes, a different disk may be
+    // mounted at its folder, and the cursor must not be written there.
     public ValueTask SaveAsync(ScrubCursor cursor) => writer.Queue.RunAsync(() => _slots.PutAsync(++_saves, cursor.ToBytes(store.StoreId)));
 
     public async Task<ScrubPass> StepAsync(ScrubPass pass, ScrubCallbacks callbacks, CancellationToken cancellationToken)

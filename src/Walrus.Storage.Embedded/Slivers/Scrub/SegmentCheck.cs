@@ -101,7 +101,8 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
         if (checksum == walk.Header.PayloadChecksum)
             return new ScrubReport(Entries: 1, payload.Length, Damaged: 0);
 
-        // The record may have just been erased, or the page cache may still have the correct bytes. Check again with a normal read.
+        // The checksum does not match, so check the record again with a normal, cached read. The record may have just been erased, or the
+        // page cache may still have its correct bytes.
         ScrubReport read = await BlobOrderScrub.CheckAsync(store, walk.Header.Key, callbacks, cancellationToken);
         _differsFromCache |= read is { Entries: 1, Damaged: 0 };
         return read;

@@ -73,8 +73,8 @@ public sealed partial class PublishTests
         JsonElement first = await PublishAsync("--encoding", encoding, "--epochs", "9");
         await LoseAsync((await ListBlobsAsync(first))[..1], nodes);
 
-        // Use a different lifetime, or the gateway would replay its cached response to the first upload. A real server that was restored
-        // from a backup starts with an empty cache.
+        // Change the number of epochs. Otherwise the gateway would treat this upload as a retry, and return a cached response. A real
+        // server does not need this after a restore from a backup, because its cache is then empty.
         JsonElement second = await PublishAsync("--epochs", "8");
 
         Assert.Equal((5000, 0), (Number(second, "uploadedBytes"), Number(second, "cost")));

@@ -181,7 +181,8 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
     private sealed record KeyFiles(string Key, string[] Valid, string[] Invalid);
 
     /// <summary>
-    /// A non-seekable stream. At the end of its content, it records the first bytes of each temporary file that this process has open.
+    /// A stream that cannot seek, like a pipe. When a reader reaches the end, the stream records the first bytes of this process's open
+    /// temporary files.
     /// </summary>
     private sealed class WatchedPipe(byte[] content) : MemoryStream(content)
     {

@@ -8,8 +8,8 @@ namespace Walrus.Node.Tests.Healing;
 
 public sealed class NodeHealerTests
 {
-    // A blob can become certified just after the healer has found it uncertified. The blob is then queued again while the first attempt is
-    // still running, and needs a second attempt.
+    // A blob can become certified just after the healer has checked its status. The blob is then queued again while the healer is still
+    // processing it, so the healer must process it a second time.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -24,7 +24,8 @@ public sealed class NodeHealerTests
         Action<BlobId> again = fresh ? healer.AddFresh : healer.Add;
         int checks = 0;
 
-        // During the first attempt, mark the blob as missing from another shard. Only a second attempt can clear that mark.
+        // The blob starts out missing from one shard. During the healer's first attempt, mark it as missing from a second shard. Only
+        // another attempt can clear the new mark.
         rows[0].AddMissing(blob);
         ((GatedStore)node.Store).BeforeListing = () =>
         {

@@ -55,8 +55,8 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
         await TestBucket.CreateAsync(_network, "other");
         await ResetAsync();
 
-        // Keep only the requests that match an S3 operation. To find them, sign every request with an unknown key. A matching request
-        // returns 403. Any other request fails with a different status before its signature is checked.
+        // Keep only the requests that the server routes to an S3 operation. When signed with an unknown key, these requests fail with 403.
+        // All others fail with a different status, before the signature is checked.
         TestBucket stranger = _root with { Key = new S3Credentials("unknown", "unknown") };
         List<Call> routed = [];
         foreach (Call call in ListCandidates())
@@ -134,8 +134,8 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
     }
 
     /// <summary>
-    /// Returns a request body if the server reads the body to check access to this subresource. Otherwise returns an empty body, which is
-    /// enough because the server checks access before parsing the body.
+    /// Returns the request body to send for a subresource. Most subresources get an empty body, because the server checks access before it
+    /// parses the body. The others need a valid body, because their access check reads it.
     /// </summary>
     private static string BodyOf(string subresource) => subresource switch
     {

@@ -49,8 +49,8 @@ public sealed partial class MinioPolicyTests(Networks networks)
     }
 
     /// <summary>
-    /// Sends a request. <c>Decision</c> is the HTTP status followed by any listed buckets or deleted keys, and <c>Version</c> is the
-    /// version id in the response.
+    /// Sends a request. In the result, <c>Decision</c> contains the HTTP status, and then the names of any buckets that were listed or keys
+    /// that were deleted. <c>Version</c> is the response's version id.
     /// </summary>
     private static async Task<(string Decision, string Version)> SendAsync(HttpClient http, S3Credentials key, string line)
     {

@@ -96,7 +96,8 @@ internal sealed class Clients(int seed, Site site, Requests requests, Timeline t
         changes.Select(static change => change.Removes).OfType<ObjectVersion>();
 
     /// <summary>
-    /// Sends changes until one fails. A server that is out of space must still accept deletions, but may refuse other changes.
+    /// Sends the given changes to the server, and stops at the first failure. A server that is out of space may refuse any change except a
+    /// deletion.
     /// </summary>
     private Task SendAsync(IEnumerable<Change> changes, int clients = DefaultClients) => Parallel.ForEachAsync(
         changes.ToList().TakeWhile(_ => _failed.IsEmpty),

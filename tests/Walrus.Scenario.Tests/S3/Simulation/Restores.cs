@@ -15,8 +15,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     private readonly List<Archive> _archives = [];
 
-    // The last restore, if it may have overfilled the server. That can happen because locked and held blobs take space that the restored
-    // files need. A snapshot may fail for lack of space only after such a restore.
+    // The last restore, or null if it cannot have overfilled the server. A restore can overfill the server when blobs under an object lock
+    // or a backup hold take space that the restored files need. Only then is a snapshot allowed to fail for lack of space.
     private Step.RestoreArchive? _crowded;
 
     public async Task<string> TakeSnapshotAsync()
@@ -134,14 +134,14 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Records that the archive's <c>--hold</c> has ended. The held blobs may now be deleted, so the archive no longer guarantees the files
-    /// in those blobs.
+    /// Records that a backup's <c>--hold</c> has ended. S3 may now delete the blobs that the hold protected, so the test no longer expects
+    /// this backup to restore the files in them.
     /// </summary>
     private static void UncoverHeldFiles(Archive archive) => archive.Uncover(static (_, place) => place.Blob is not null);
 
     /// <summary>
-    /// Changing a bucket's encoding moves its large objects to new blobs. This method therefore records that the archives no longer
-    /// guarantee those objects, or any objects copied from them.
+    /// Records that restoring these archives may no longer bring back the bucket's large objects, or any copies of them. Changing the
+    /// bucket's encoding moves those objects to new blobs.
     /// </summary>
     private void UncoverLargeObjects(string bucket, IEnumerable<Archive> archives)
     {
@@ -152,9 +152,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Records which blobs the newer archives can no longer rely on after an older archive is restored. A newer archive that was made
-    /// without <c>--hold</c> may lose any blob. One that was made with <c>--hold</c> may lose only the blobs that the restored ledger
-    /// lacks.
+    /// After an archive is restored, records which blobs are no longer guaranteed to exist for newer archives. An archive made without
+    /// <c>--hold</c> may lose any blob. An archive made with <c>--hold</c> may lose only blobs that are missing from the restored ledger.
     /// </summary>
     private async Task NoteOlderRestoreAsync(Step.RestoreArchive step)
     {
@@ -177,8 +176,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Asserts that the versions that the restore guarantees are readable. Any other listed version may be unreadable only if
-    /// <c>walrus s3 verify</c> reports it. Finally, this method tries to delete those lost versions.
+    /// Asserts that every promised version is readable after a restore. The other listed versions must also be readable, unless
+    /// <c>walrus s3 verify</c> reports them as lost. Then tries to delete the lost versions.
     /// </summary>
     private async Task<string> CheckContentAsync(Moment restored, ImmutableHashSet<ObjectVersion> promised)
     {

@@ -9,13 +9,14 @@ using Walrus.Grains.Time;
 namespace Walrus.S3.Tests.Simulation;
 
 /// <summary>
-/// Runs the servers of a simulation and calls their development controls. By default, the site is one server on SQLite. Given a PostgreSQL
-/// database, it is a cluster: the first host runs the nodes, and requests alternate between two gateways.
+/// Runs the servers of a simulation, and calls their development endpoints. By default, it runs one server with SQLite. With a PostgreSQL
+/// database, it runs a cluster: the first host has the storage nodes, and requests alternate between two gateways.
 /// </summary>
 internal sealed class Site : IAsyncDisposable
 {
     /// <summary>
-    /// The timeout for each request. Advancing the clock waits for maintenance, so this timeout also detects maintenance that never ends.
+    /// The timeout for each request. It also detects maintenance that never ends, because a request to advance the clock waits for
+    /// maintenance to finish.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 

@@ -14,8 +14,8 @@ internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Tim
     private readonly RedStuffParameters _code = new(layout.Shards);
 
     /// <summary>
-    /// Asserts that new objects can fill about half of the free capacity. Deletes those objects afterwards. The server's reserve of 10%
-    /// does not count as free.
+    /// Asserts that the server accepts enough new objects to fill about half of its free capacity, and then deletes them. The free capacity
+    /// excludes the 10% that the server keeps in reserve.
     /// </summary>
     public async Task<string> RequireRoomAsync(IReadOnlySet<string?> held)
     {

@@ -6,8 +6,8 @@ using Walrus.Client.S3;
 namespace Walrus.S3.Tests.Simulation;
 
 /// <summary>
-/// Runs randomly generated steps on a small server that is often full. The simulation uses only what clients and operators can use, and
-/// never reads S3's database. The seed determines the steps but not their timing, so files are packed differently in each run.
+/// Runs random steps against a small server that is often full. The simulation uses only the server's public APIs and commands, and never
+/// reads S3's database. The seed determines the steps but not their timing, so files are packed differently in each run.
 /// </summary>
 internal sealed class SpaceSimulation
 {

@@ -12,7 +12,8 @@ public sealed class DeadDiskCampaign : IAsyncLifetime
 
     private readonly Ext4Server _server = new() { Options = ["--epoch", "5s"] };
 
-    // On small disks, the space reserved for rewrites and snapshots would stop uploads before the disks are 85% full, so use 1 GiB disks.
+    // Use 1 GiB disks, because the test must fill them to 85%. On small disks, uploads would be refused earlier to leave space for rewrites
+    // and snapshots.
     public async ValueTask InitializeAsync() => await _server.MountDisksAsync(bytes: 1 << 30);
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();

@@ -4,8 +4,8 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Tests that maintenance pauses its moves after two of four disks are replaced with blank ones. The replacement makes a compact object
-/// unreadable. A small file and a full-encoding object survive, and both are waiting to be moved into compact blobs.
+/// Tests that maintenance stops moving files between blobs after two of four disks are replaced with blank ones. A compact object becomes
+/// unreadable. A small file and an object with the full encoding survive, and both are waiting to be moved into compact blobs.
 /// </summary>
 [LinuxOnly]
 public sealed class PausedMoveTests : IAsyncLifetime

@@ -25,8 +25,8 @@ public sealed class RealDiskTests : IAsyncLifetime
             await disk.ExhaustPoolAsync();
         bool[] results = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => _server.TryPutAsync(1_000_000)));
 
-        // A put may still succeed when the data folder's disk fails. The put writes only small records to that disk, and they can fit in
-        // blocks that are already allocated.
+        // A put may succeed even though the data folder's disk cannot allocate new blocks. The put writes only small records there, which
+        // can fit in blocks that are already allocated.
         if (!failsDataFolder)
             Assert.DoesNotContain("Healthy", await _server.Gateway.GetTextAsync("/health"), StringComparison.Ordinal);
         Assert.True(failsDataFolder || !results.Contains(true));
@@ -41,8 +41,8 @@ public sealed class RealDiskTests : IAsyncLifetime
     [Fact]
     public async Task A_service_takes_a_new_disk_into_service_or_advises_a_restart_if_it_cannot_see_it()
     {
-        // The service may write to the whole mount point of disk 0, as the manual recommends. On disk 1, it may write only to the server's
-        // folder, as in release 1.3.
+        // Let the server write anywhere on disk 0, as the manual recommends. On disk 1, let it write only to its own folder, as in release
+        // 1.3.
         string[] writable = [_server.Disks[0].Point, _server.FolderOf(1), _server.Disks[2].Point, _server.Disks[3].Point];
         await _server.StartAsync(_server.IsolateLikeSystemd(writable));
         Assert.True(await _server.TryPutAsync(2_000_000));

@@ -19,8 +19,7 @@ internal enum DiskCalls
     All = Reads | Writes | Opens | Listing,
 
     /// <summary>
-    /// Only the calls that sync a file. These calls fail when the storage behind a thinly provisioned disk is full, although writes still
-    /// succeed.
+    /// Calls that sync a file. When a thinly provisioned disk runs out of physical storage, syncing fails although writing still succeeds.
     /// </summary>
     Syncs = 16,
 }

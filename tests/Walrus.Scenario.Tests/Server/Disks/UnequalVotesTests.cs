@@ -12,8 +12,7 @@ public sealed class UnequalVotesTests
         SimulatedDisk[] disks = server.AddDisks("a", "b", "c", "d", "e", "f");
         double voteForOneDisk = 0.9 * disks[0].Size;
 
-        // Nodes with three shards get two disks each, and the other nodes get one disk each. The nodes must therefore vote for different
-        // capacities.
+        // The nodes must vote for different capacities, because a node with three shards gets two disks and the other nodes get one each.
         await server.RestartAsync(disks);
         NetworkStatusBody status = await server.Gateway.WaitForAsync(
             "each node has voted for its own disks",

@@ -48,7 +48,8 @@ internal sealed class OldNetwork : IDisposable
     public const string Held = "held";
 
     /// <summary>
-    /// A network on four disks. It has objects (compact, merged and converted), undelivered events, and a backup taken with <c>--hold</c>.
+    /// A network on four disks, with undelivered events and a backup taken with <c>--hold</c>. It has compact objects, and objects that
+    /// were moved when blobs were merged or converted to another encoding.
     /// </summary>
     public const string Moved = "moved";
 

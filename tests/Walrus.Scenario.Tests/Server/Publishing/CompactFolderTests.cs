@@ -13,7 +13,8 @@ public sealed class CompactFolderTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    // The limit includes the collection's root blob, which uses the full encoding and takes about 6 MB regardless of its content.
+    // maxBytes includes about 6 MB for the collection's root blob. That blob has the full encoding, and takes this much space regardless of
+    // its content.
     [Fact]
     public Task A_folder_of_16_MB_takes_at_most_twice_its_size() => PublishAsync(files: 8, maxBytes: 32_000_000);
 

@@ -5,7 +5,8 @@ using Walrus.Server.Tests.Disks;
 namespace Walrus.Server.Tests.Recovery;
 
 /// <summary>
-/// Tests the checks that <c>walrus restore</c> and a starting server perform when the disks contain recovery copies of the data folder.
+/// Tests the safety checks for disks that contain recovery copies of the data folder. The checks run in <c>walrus restore</c> and at server
+/// startup.
 /// </summary>
 [LinuxOnly]
 public sealed class DiskRestoreTests : IAsyncDisposable

@@ -171,8 +171,8 @@ public sealed class LostDataFolderTests : IAsyncDisposable
     }
 
     /// <summary>
-    /// Takes a snapshot, and tries to start the recovery job just before the snapshot clears the change log. Returns true if the job was
-    /// started at that moment.
+    /// Takes a snapshot, and tries to provoke a race: the job that updates the recovery copies should start just before the snapshot clears
+    /// the change log. Returns false if that moment was missed.
     /// </summary>
     private async Task<bool> TryStepDuringSnapshotAsync(JobRunner copies)
     {

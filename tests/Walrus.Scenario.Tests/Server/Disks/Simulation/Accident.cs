@@ -13,11 +13,12 @@ public enum Accident
     DeadForDays,
 
     /// <summary>
-    /// A disk dies, and is replaced after up to 60 epochs. In that time, blobs expire and the node declares a repair on the ledger.
+    /// A disk dies, and is replaced after up to 60 epochs. Meanwhile, blobs expire, and the disk's node tells the ledger that it is under
+    /// repair.
     /// </summary>
     DeadForWeeks,
 
-    /// <summary>The data folder is lost, and one disk may be lost too. The folder is then rebuilt from the disks.</summary>
+    /// <summary>The data folder is lost, sometimes together with one disk. The folder is then rebuilt from the remaining disks.</summary>
     DataFolderLost,
 
     /// <summary>The data folder is rebuilt from the disks, and the server is later started with the old folder by mistake.</summary>
@@ -29,9 +30,7 @@ public enum Accident
     /// </summary>
     Convert,
 
-    /// <summary>
-    /// Users fill up to 90% of the capacity. That leaves enough space for the simulation to run about two more scenarios.
-    /// </summary>
+    /// <summary>Users store data until the server is 60% to 90% full. The remaining space is enough for about two more scenarios.</summary>
     Crowding,
 
     /// <summary>All disks are lost, which ends the simulation.</summary>

@@ -53,8 +53,8 @@ internal sealed class DiskInspection
     }
 
     /// <summary>
-    /// Lists a store's intact primary slivers. The server cannot know about bad sectors until it has tried to read one. Until then, slivers
-    /// on bad sectors therefore count as intact.
+    /// Lists a store's intact primary slivers. Slivers on bad sectors count as intact until the server has tried to read a bad sector,
+    /// because it cannot know about the damage before then.
     /// </summary>
     private static async Task<SliverKey[]> ReadStoreAsync(string folder, SimulatedSectors sectors)
     {

@@ -14,8 +14,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     // The total size of all disks. Simulations that fill the disks use the smaller size.
     private const long CrowdedBytes = 256 << 20, SpaciousBytes = 4L << 30;
 
-    // While a disk is dead, the simulated users upload only if the server reports at least this much free space. The limit leaves space for
-    // uploads after recovery.
+    // While a disk is dead, the simulated users stop uploading if the server reports less free space than this. That leaves room for
+    // uploads after the disk is replaced.
     private const ulong MinRoom = 2 << 20;
 
     private readonly Story _story;
@@ -33,7 +33,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _auditor = new Auditor(_site, _users, _story);
     }
 
-    /// <summary>Runs the scenarios in order, and returns a list of the steps. A failure message lists the steps up to that point.</summary>
+    /// <summary>
+    /// Simulates the accidents in order, and returns a log of the steps taken. If a step fails, the exception's message includes the log so
+    /// far.
+    /// </summary>
     public static async Task<string> RunAsync(int seed, Layout layout, Accident[] accidents)
     {
         await using DiskSimulation simulation = new(seed, layout, accidents);
@@ -148,8 +151,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
             int size = (int)new FileInfo(segment).Length;
             for (int stretches = _story.Pick(1, 1, 3); stretches > 0; stretches--)
             {
-                // A real disk remaps bad sectors on write, so bytes that are appended later must be readable. Therefore keep the damage
-                // within the file's current length.
+                // Keep the damage within the file's current length. Bytes that are appended later must be readable, because a real disk
+                // remaps a bad sector when writing to it.
                 int start = _story.PickBetween(0, size);
                 disk.Sectors.Spoil(segment, start, length: Math.Min(_story.Pick(4096, size / 20, size / 4), size - start));
             }
@@ -178,7 +181,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Lets epochs pass while a disk is dead, and sometimes restarts the server. The server must accept every upload that fits.
+    /// Advances several epochs while a disk is dead, and sometimes restarts the server. Uploads must succeed as long as the server has
+    /// space.
     /// </summary>
     private async Task CarryOnAsync(int epochs)
     {
@@ -263,7 +267,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
         old.Unplug();
         await _site.RestartAsync();
 
-        // A disk with bad sectors cannot be verified as empty. For such a disk, wait until the status advises unmounting it.
+        // If the disk has bad sectors, the server cannot verify that it is empty. Wait instead for the server's status report to advise
+        // unmounting the disk.
         bool MayBeUnmounted(NetworkStatusBody status) => status.Disk(old.Folder).State == DiskBody.Empty
             || (old.Sectors.WereMet && status.ListProblems().Any(AdvisesUnmounting));
 
@@ -362,8 +367,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts converting the buckets to the other encoding. Does not wait, so that later scenarios interrupt the conversion. If a backup
-    /// has not been restored yet, restores it first, because the conversion deletes the backup's blobs.
+    /// Starts converting the buckets to the other encoding. Returns without waiting, so that later scenarios interrupt the conversion.
+    /// Converting deletes blobs that an earlier scenario's backup needs, so any unused backup is restored first.
     /// </summary>
     private async Task ConvertAsync()
     {

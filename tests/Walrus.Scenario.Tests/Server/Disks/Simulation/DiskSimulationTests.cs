@@ -99,9 +99,9 @@ public sealed class DiskSimulationCampaign
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
 
-            // Before filling the server, let two epochs pass, so that nodes delete their old shards. The wait also corrects the capacity
-            // after Accident.Kill. That accident starts a separate server process, which measures the real disk instead of the simulated
-            // ones.
+            // Let two epochs pass before filling the server, so that nodes delete their old shards and update their capacity. The capacity
+            // can be wrong after Accident.Kill, which runs a separate server process that measures the real disk instead of the simulated
+            // disks.
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
             // Give every node the same number of shards. With an uneven split, some nodes have one extra shard. If such a node dies,
@@ -109,7 +109,7 @@ public sealed class DiskSimulationCampaign
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 
-        // With only two disks, losing either would destroy a compact blob, so S3 stores none. Therefore skip conversions in that layout.
+        // Skip conversions if the layout has only two disks. S3 stores no compact blobs there, because losing one disk would destroy them.
         for (int conversions = layout.WriteMargin > 0 ? random.Next(3) : 0; conversions > 0; conversions--)
             accidents.Insert(random.Next(accidents.Count), Accident.Convert);
         return DiskSimulation.RunAsync(seed, layout, [.. accidents, Accident.TotalLoss]);

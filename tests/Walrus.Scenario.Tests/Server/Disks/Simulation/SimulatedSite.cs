@@ -9,8 +9,8 @@ using Walrus.Server.Tests.Recovery;
 namespace Walrus.Server.Tests.Disks.Simulation;
 
 /// <summary>
-/// Simulates a machine that runs nodes, a gateway and S3 on simulated disks, and provides its operator's commands. Its network has the
-/// rules of production, but the server runs with the development controls, so that the clock can be advanced.
+/// Simulates a machine and its disks, and provides the commands that an operator would use. The machine runs nodes, a gateway and S3. The
+/// network follows production rules, but development controls are enabled so that tests can advance the clock.
 /// </summary>
 internal sealed class SimulatedSite : IAsyncDisposable
 {

@@ -16,7 +16,8 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
 {
     private const string Blobs = "/v1/blobs", Bucket = "/bucket", SecondBucket = "/bucket-2", Archive = "/archive";
 
-    // S3 encrypts objects in frames of this size. Each range is exactly one frame, so reading it never reads the bytes of another range.
+    // The length of each range request. It equals the size of S3's encryption frames, so a request reads exactly one frame and no bytes of
+    // its neighbors.
     private const int RangeBytes = 64 << 10;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2), Hopeless = TimeSpan.FromMinutes(1);
@@ -47,7 +48,8 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     }
 
     /// <summary>
-    /// Starts converting each bucket to the other encoding, without waiting. Skips the archive bucket, which is too large to convert.
+    /// Starts converting each bucket from the full encoding to the compact encoding or vice versa, without waiting for the result. Skips
+    /// the archive bucket, which is too large to convert.
     /// </summary>
     public async Task SwapEncodingsAsync()
     {
@@ -197,8 +199,8 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     }
 
     /// <summary>
-    /// Returns whether an upload was rejected because the workload has filled the network. Returns false if the network is full because its
-    /// capacity has shrunk.
+    /// Returns whether an upload was rejected for lack of space after <c>FillAsync</c> deliberately filled the network. Returns false if
+    /// the network's capacity has shrunk since then.
     /// </summary>
     private async Task<bool> IsSoldOutAsync(Response response)
     {
