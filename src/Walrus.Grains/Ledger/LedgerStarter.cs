@@ -25,8 +25,8 @@ internal sealed class LedgerStarter(
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         TimeSpan silence = 1.5 * options.IdleBlock;
-        // Report that blocks have stopped only if this step runs at about its scheduled time. If it runs much earlier, a block has woken
-        // it. If it runs much later, this process was paused.
+        // If this step runs roughly on time, report that no block has arrived. An early step was woken by a new block, and a late step
+        // means that this process was paused.
         if (!_moved.IsCompleted && clock.Underlying.GetElapsedTime(_waitingSince) / silence is > 0.5 and <= 1.5)
         {
             replica.RecordSilence(new TimeoutException($"no block came for {silence.TotalSeconds:0} s."));

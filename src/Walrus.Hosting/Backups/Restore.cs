@@ -121,8 +121,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     protected abstract Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Undoes the file moves that S3's catalog has recorded since the backup, because the restored ledger lacks the new blobs. Returns the
-    /// number of files that must be packed into quilts again.
+    /// Since the backup, S3 may have moved files into new blobs. The restored ledger lacks those blobs, so this method undoes the moves in
+    /// S3's catalog. Returns the number of files that must be packed into quilts again.
     /// </summary>
     protected virtual Task<long> UndoMovesAsync(CatalogBackup catalog, CancellationToken cancellationToken) => Task.FromResult(0L);
 

@@ -25,8 +25,8 @@ internal sealed class NodeAddresses(
 
     private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Passes the nodes that still need checking from StartAsync to StepAsync. The job runner starts before StartAsync is called, so
-    // StartAsync can wait for StepAsync without a deadlock.
+    // StartAsync puts the unchecked nodes here, and StepAsync checks them. StartAsync can wait for that without a deadlock, because the job
+    // runner that calls StepAsync is already running.
     private readonly TaskCompletionSource<HostedNode[]> _later = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HostedNode[]? _pending;
     private bool _mustCatchUp = true;

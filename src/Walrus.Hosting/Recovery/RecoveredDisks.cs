@@ -10,8 +10,8 @@ namespace Walrus.Hosting.Recovery;
 internal static class RecoveredDisks
 {
     /// <summary>
-    /// Returns a copy of the <c>DiskRecord</c> with each disk's current path. The saved paths are ignored, because a restore that is run as
-    /// a test must not touch the live server's disks.
+    /// Returns a copy of the record that uses the disk paths in <c>folders</c>. The saved paths may still belong to a live server, and a
+    /// trial restore must not touch that server's disks.
     /// </summary>
     public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {

@@ -157,8 +157,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
-        // Check the mounts only for a new server. If there are no saved settings but a disk has a recovery copy, an existing server has
-        // lost its data folder. A later startup check reports that loss, and gives better advice than the mount check would.
+        // Check the mounts only for a new server, which has neither saved settings nor a recovery copy. A server with only a recovery copy
+        // has lost its data folder. A later check reports that loss with better advice.
         if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)

@@ -86,8 +86,8 @@ internal static class HoldTable
         db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
 
     /// <summary>
-    /// Adds the given blobs to the backup holds, but only those that S3 might delete after a catalog restore. Blobs of public buckets need
-    /// no hold, because backups contain copies of their files. Call <see cref="ApplyHolds"/> afterwards.
+    /// Puts a backup hold on each given blob that S3 might delete after a catalog restore. Skips the blobs of public buckets, because
+    /// backups already contain the public files. Call <see cref="ApplyHolds"/> afterwards.
     /// </summary>
     public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
     {

@@ -42,8 +42,8 @@ internal static class UnpackedExtents
         ExtentTable.Reader.Read, blob);
 
     /// <summary>
-    /// Links the given files to the blob that held them before the restore, unless that blob is being deleted. Always removes the blob's
-    /// rows from the <c>unpacked</c> table.
+    /// A restore copied these extents from the blob into the database. This method points them back at the blob, unless the blob is being
+    /// deleted. It always removes the blob's rows from the <c>unpacked</c> table.
     /// </summary>
     public static async Task ReturnToBlobAsync(this SqlSession db, ObjectId blob, long[] extents)
     {

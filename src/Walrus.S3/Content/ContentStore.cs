@@ -58,7 +58,7 @@ internal sealed class ContentStore(
     }
 
     /// <summary>
-    /// Checks the free space for an object that stores no new bytes. The object's catalog row still takes space in snapshots.
+    /// Checks that there is room for an object's catalog row. Even an object without new content takes space in snapshots.
     /// </summary>
     public Task AdmitNameAsync(CancellationToken cancellationToken) =>
         writer.RequireRoomAsync(new Demand(Bytes: 0, DiskBytes: 0, new StorePlan(StorePurpose.Upload)), cancellationToken);

@@ -25,8 +25,8 @@ internal sealed record EventFilter(string[] Types, string Prefix, string Suffix)
         && (HasSuffix(key) || key.EndsWith(WebUtility.UrlDecode(Suffix), StringComparison.Ordinal));
 
     /// <summary>
-    /// Returns the part of the prefix before the first asterisk. Do not use it to filter keys for <c>MatchesKeyInRule</c>: that method also
-    /// accepts keys that start with the URL-decoded prefix.
+    /// Returns the part of the prefix before the first asterisk. Do not use the result to skip keys before calling <c>MatchesKeyInRule</c>.
+    /// That would miss keys that match only the URL-decoded prefix.
     /// </summary>
     public string FindCommonPrefix() => Prefix.Split('*')[0];
 

@@ -12,8 +12,8 @@ internal sealed record Subscription(S3KeyBody Key, Bucket? Bucket, EventFilter F
         new(Bucket?.Id ?? FeedScope.AnyBucket, Bucket is null && !Key.IsRoot ? Key.User : FeedScope.AnyOwner);
 
     /// <summary>
-    /// The template for this subscription's access checks. It describes the HTTP request that started the subscription, so every check uses
-    /// that request's caller and its values for policy conditions.
+    /// The caller and the policy condition values from the HTTP request that started this subscription. Every later access check reuses
+    /// them.
     /// </summary>
     public AccessRequest Question { get; init; } = new(new Caller(Key), S3Action.ListAllMyBuckets, Bucket: null);
 

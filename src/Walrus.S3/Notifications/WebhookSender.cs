@@ -32,8 +32,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     // events.
     private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
 
-    // The event that most recently timed out. Retries after a timeout do not update this field. Timeouts often affect consecutive events,
-    // so this event's neighbors get a lower priority for a while.
+    // Timeouts often affect consecutive events. After an event's first timeout, events with nearby sequence numbers therefore get a lower
+    // priority for a while.
     private (long Sequence, TimeSpan Until) _avoided;
 
     // The earliest time at which a retry may be sent ahead of new events.

@@ -24,7 +24,10 @@ internal sealed class NameSteps(
     /// </summary>
     private sealed record Numbering(ObjectId? Head, long LoadStamp, long Failures);
 
-    /// <summary>Appends the changes since the last call, if there are any. The next call may dispose the returned log.</summary>
+    /// <summary>
+    /// Appends any new catalog changes to the current log. Returns that log and the matching ledger position. The next call may start a new
+    /// log and dispose this one.
+    /// </summary>
     /// <param name="folder">The folder for new logs.</param>
     /// <param name="maxGrowth">
     /// A log is replaced once it exceeds twice its initial size plus this many bytes. The new log omits outdated versions of rows.
@@ -57,8 +60,8 @@ internal sealed class NameSteps(
 
         db.AllowLongStatements();
         long lastSnapshot = Math.Max(newest, state.Number);
-        // A new log starts whenever this value changes. After any failure, a remote database may have failed over to another server, so the
-        // value includes the number of failures.
+        // Start a new log if the database may have reset its change ids. A remote database can reset them when it switches servers, so
+        // treat every error as a possible switch.
         Numbering numbering = new(state.Head, await db.ReadLoadStampAsync(engine), engine.IsRemote ? catalog.Failures : 0);
         if (numbering != _numbering)
             await StartLogAsync(db, folder, state.Head, lastSnapshot, cancellationToken);

@@ -22,7 +22,7 @@ internal static partial class EncryptionKeyFile
         if (Hex().IsMatch(joined))
             return Convert.FromHexString(joined[^(2 * KeyBytes)..]);
 
-        // Unpadded Base64 must not contain white space, so that a passphrase of several words is not mistaken for a key.
+        // Ignore white space only if the text ends with '='. Otherwise a passphrase of several words could be mistaken for a key.
         string padded = joined.EndsWith('=') ? joined : $"{text}=";
         return Base64().IsMatch(padded) ? Convert.FromBase64String(padded.Replace('-', '+').Replace('_', '/')) : null;
     }

@@ -5,8 +5,8 @@ using Walrus.Storage.Slivers.Log;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>
-/// Repairs log entries whose records are damaged but whose payloads are intact, by appending new copies of them. The entries stay readable
-/// during the repair, which needs no data from other nodes.
+/// Repairs log entries that are damaged only outside their payload. Each intact payload is appended to the log again. The entries stay
+/// readable meanwhile, and no data from other nodes is needed.
 /// </summary>
 internal static class EntryRescue
 {

@@ -219,7 +219,7 @@ internal sealed class StoreWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Persists the index when the store closes. If this fails, the index is not rebuilt, because rebuilding reads the whole disk.
+    /// Saves the index when the store closes. A failure does not start the usual rebuild, which would read the whole disk during shutdown.
     /// </summary>
     private ValueTask PersistIndexAsync()
     {

@@ -13,7 +13,7 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Health;
 
-/// <summary>The network's status, and the node states and disk layout from which its fault tolerances were computed.</summary>
+/// <summary>The network's status, and the <c>Margin</c> that was used to compute its fault tolerance.</summary>
 internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin);
 
 /// <summary>
