@@ -8,6 +8,7 @@ using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Notifications;
 using Walrus.S3.Protocol;
 using Walrus.S3.Protocol.Admission;
@@ -38,6 +39,7 @@ internal static class S3Services
         services.AddSingleton<ExtentMover>().AddSingleton<BucketConverter>().AddSingleton<SharingCheck>().AddSingleton<BlobMerger>();
         services.AddSingleton<FilePacker>().AddSingleton<BlobRewriter>().AddSingleton<RoomMaker>().AddSingleton<HoldRecovery>();
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
+        services.AddSingleton<CatalogFence>().AddSingleton<SnapshotRetention>().AddSingleton<SnapshotRestore>();
         services.AddSingleton<ProgressTable>().AddSingleton<AccountEvents>().AddSingleton<BlobComparison>().AddSingleton<BackupHolds>();
         services.AddSingleton<SnapshotReader>().AddSingleton<BlobDeleter>().AddSingleton<S3Health>();
         services.AddTransient<Verifier>().AddTransient<ContentAudit>().AddTransient<SliverCensus>();

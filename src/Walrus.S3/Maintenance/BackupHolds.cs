@@ -1,6 +1,7 @@
 using Walrus.Client.S3;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 

@@ -6,6 +6,7 @@ using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 

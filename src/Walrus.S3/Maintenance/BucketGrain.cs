@@ -7,6 +7,7 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 
@@ -30,9 +31,9 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 [PreferLocalPlacement]
 internal sealed class BucketGrain(
     FilePacker packer, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
-    BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock,
-    SharingCheck sharing, BucketConverter converter, BlobMerger merger, BlobDeleter deleter, Traffic traffic,
-    BlobRewriter rewriter, StoreBudget budget, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    CatalogFence fence, BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock,
+    SharingCheck sharing, BucketConverter converter, BlobMerger merger, BlobDeleter deleter, Traffic traffic, BlobRewriter rewriter,
+    StoreBudget budget, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
     // Retries are delayed because an upload that fails to reach a quorum still pays for its registration. The delay doubles up to three
     // times.
@@ -96,7 +97,7 @@ internal sealed class BucketGrain(
         {
             int items = await Task.Run(async () =>
             {
-                await snapshots.RequireCurrentAsync(lifetime.ApplicationStopping);
+                await fence.RequireCurrentAsync(lifetime.ApplicationStopping);
                 return await run();
             });
             metrics.CountTask(task, "done", items);

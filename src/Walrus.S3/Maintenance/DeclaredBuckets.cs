@@ -6,6 +6,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
@@ -15,7 +16,7 @@ namespace Walrus.S3.Maintenance;
 /// <c>/health</c> and keeps trying.
 /// </summary>
 internal sealed partial class DeclaredBuckets(
-    S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Health health, LedgerReplica replica, NetworkClock clock,
+    S3Setup setup, CatalogDatabase catalog, CatalogFence fence, S3Health health, LedgerReplica replica, NetworkClock clock,
     CompactStores compact, ILogger<DeclaredBuckets> logger) : IJob, IHostedService
 {
     private const string TaskName = "create buckets";
@@ -51,7 +52,7 @@ internal sealed partial class DeclaredBuckets(
     public async Task ApplyAsync(DeclaredBucket declared, CancellationToken cancellationToken)
     {
         // Do not write to the empty replacement of a lost database, so that it can still be restored.
-        await snapshots.RequireCurrentAsync(cancellationToken);
+        await fence.RequireCurrentAsync(cancellationToken);
         Bucket? before = await catalog.QueryAsync(db => db.FindBucketAsync(declared.Name));
         BucketEncoding encoding = declared.Encoding ?? before?.Encoding ?? setup.Settings.Encoding;
         if (encoding == BucketEncoding.Compact && before?.Encoding != encoding)

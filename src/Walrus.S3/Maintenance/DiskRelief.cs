@@ -7,6 +7,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Committees;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content.Room;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Spooling;
 
@@ -29,8 +30,9 @@ internal interface ISliverDisks
 /// incomplete.
 /// </remarks>
 internal sealed class DiskRelief(
-    CatalogDatabase catalog, CatalogSnapshots snapshots, BlobDeleter deleter, SpoolSpace spool, CommitteeProbe probe,
-    LedgerReplica replica, HealthRegistry health, NetworkClock clock, StoreBudget budget, ISliverDisks? sliverDisks = null)
+    CatalogDatabase catalog, CatalogSnapshots snapshots, SnapshotRetention retention, BlobDeleter deleter, SpoolSpace spool,
+    CommitteeProbe probe, LedgerReplica replica, HealthRegistry health, NetworkClock clock, StoreBudget budget,
+    ISliverDisks? sliverDisks = null)
 {
     private static readonly Problem Full = new("s3_disks_full");
 
@@ -138,7 +140,7 @@ internal sealed class DiskRelief(
     /// </summary>
     private async Task<int> MakeRoomForSnapshotAsync(CancellationToken cancellationToken)
     {
-        await snapshots.KeepAsync(retention: TimeSpan.Zero, cancellationToken);
+        await retention.KeepAsync(TimeSpan.Zero, cancellationToken);
         int deleted = await DeleteUnnamedAsync(cancellationToken);
         return deleted > 0 ? deleted : await deleter.GiveUpDeletedObjectsAsync(cancellationToken);
     }

@@ -4,6 +4,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Objects;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 
@@ -13,7 +14,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class HoldRecovery(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
-    ILogger<CatalogSnapshots> logger)
+    ILogger<HoldRecovery> logger)
 {
     private const int PageSize = 200;
 
@@ -46,7 +47,7 @@ internal sealed partial class HoldRecovery(
         if (!await reader.TryAppendAsync(index.ChainOf(newest.Blob.Id), file, cancellationToken))
         {
             // Give up after the retention period, so that a permanently lost snapshot does not block all later snapshots.
-            if (clock.GetUtcNow() - newest.Label.Taken < CatalogSnapshots.Retention)
+            if (clock.GetUtcNow() - newest.Label.Taken < SnapshotRetention.Period)
                 throw S3Exception.ServiceUnavailable("A snapshot has the holds of later backups, but the nodes cannot deliver it.");
             LogHoldsLost(newest.Label.Taken);
             return;

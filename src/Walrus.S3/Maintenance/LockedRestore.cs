@@ -5,6 +5,7 @@ using Walrus.Grains.Time;
 using Walrus.Http;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.Storage.Journals;
 
@@ -16,7 +17,7 @@ namespace Walrus.S3.Maintenance;
 /// account has no funds.
 /// </summary>
 internal sealed class LockedRestore(
-    S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, ILedgerJournal journal, BlobAccount account,
+    S3Setup setup, CatalogDatabase catalog, SnapshotRestore snapshotRestore, ILedgerJournal journal, BlobAccount account,
     BlobNetwork network, PermanentBlobs permanent, LockTerms terms, VersionLocker locker, NetworkClock clock)
 {
     private const int MaxLines = 100;
@@ -34,7 +35,7 @@ internal sealed class LockedRestore(
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
         Volatile.Write(ref _secured, 0);
         MasterKey key = order.OldKey is { } old ? new MasterKey(old) : setup.Key;
-        SnapshotLabel? newer = await snapshots.FindNewerAsync(cancellationToken);
+        SnapshotLabel? newer = await snapshotRestore.FindNewerAsync(cancellationToken);
         if (newer is not null && !order.DiscardsSnapshot)
         {
             throw new S3Exception(
@@ -49,7 +50,7 @@ internal sealed class LockedRestore(
         await account.CatchUpAsync(cancellationToken);
         RecordSearch search = new(network, permanent, terms, history, key, Now);
         List<FoundVersion> found = await search.FindAsync(order.Before, cancellationToken);
-        if (found.Count > 0 && (newer is not null || await snapshots.HasMissedRestoreAsync(cancellationToken)))
+        if (found.Count > 0 && (newer is not null || await snapshotRestore.HasMissedRestoreAsync(cancellationToken)))
             await catalog.WriteAsync(static db => SnapshotState.RecordRestored(db), cancellationToken);
 
         List<(FoundVersion Found, ObjectSummary Version)> restored = await AddAllAsync(found, key, search.Problems, cancellationToken);

@@ -7,6 +7,7 @@ using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 
@@ -39,6 +40,8 @@ internal sealed partial class MaintenanceDriver(
     private bool IsInUse => engine.MayExist || account.WasUsed;
 
     private CatalogSnapshots Snapshots => services.GetRequiredService<CatalogSnapshots>();
+
+    private CatalogFence Fence => services.GetRequiredService<CatalogFence>();
 
     private S3Health Health => services.GetRequiredService<S3Health>();
 
@@ -92,7 +95,7 @@ internal sealed partial class MaintenanceDriver(
     {
         await replica.WaitForPositionAsync(1, cancellationToken);
         if (account.WasUsed)
-            await Snapshots.RequireCurrentAsync(cancellationToken);
+            await Fence.RequireCurrentAsync(cancellationToken);
     }
 
     private async Task<StepResult> StepAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
@@ -119,7 +122,7 @@ internal sealed partial class MaintenanceDriver(
     /// <summary>Runs one round. The snapshot is taken last, so that it includes the results of the other tasks.</summary>
     private async Task<bool> RunRoundAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
     {
-        await Snapshots.RequireCurrentAsync(cancellationToken);
+        await Fence.RequireCurrentAsync(cancellationToken);
         await services.GetRequiredService<CatalogDatabase>().TryUpgradeAsync(cancellationToken);
         List<long> busy = await services.GetRequiredService<BlobMaintenance>().FindBusyBucketsAsync();
         busy.AddRange(await services.GetRequiredService<ObjectMaintenance>().FindBusyBucketsAsync());

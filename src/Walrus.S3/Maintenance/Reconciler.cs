@@ -5,6 +5,7 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Objects;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 
@@ -28,7 +29,7 @@ internal sealed class SweepProgress
 /// </summary>
 internal sealed partial class Reconciler(
     CatalogDatabase catalog, ProgressTable saved, BlobAccount account, AccountEvents events, BlobComparison comparison,
-    CatalogSnapshots snapshots, BlobDeleter deleter, SpareSpace spare, NetworkClock clock, ILogger<Reconciler> logger)
+    SnapshotRetention retention, BlobDeleter deleter, SpareSpace spare, NetworkClock clock, ILogger<Reconciler> logger)
 {
     private const int MaxEventPages = 100, UrgentAuditPages = 10, MaxAuditPages = 100;
 
@@ -56,7 +57,7 @@ internal sealed partial class Reconciler(
 
         // This throws if the catalog is outdated, because the blobs of any objects missing from the catalog would appear to be
         // unreferenced.
-        await snapshots.KeepAsync(CatalogSnapshots.Retention, cancellationToken);
+        await retention.KeepAsync(SnapshotRetention.Period, cancellationToken);
         (SweepProgress? progress, long stamp) = await saved.ReadAsync<SweepProgress>(BlobTable.NoBucket);
         progress ??= new SweepProgress();
         ulong end = events.End;

@@ -4,6 +4,7 @@ using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Jobs;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 
@@ -29,7 +30,7 @@ internal sealed class RenewalDriver(
 
         try
         {
-            await services.GetRequiredService<CatalogSnapshots>().RequireCurrentAsync(cancellationToken);
+            await services.GetRequiredService<CatalogFence>().RequireCurrentAsync(cancellationToken);
             StepResult result = await RenewFromCatalogAsync(cancellationToken);
             await ReportFirstEndAsync();
             rescue.Stop();

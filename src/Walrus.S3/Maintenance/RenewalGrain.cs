@@ -3,6 +3,7 @@ using Orleans.Placement;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
 using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 
@@ -19,7 +20,7 @@ internal interface IRenewalGrain : IGrainWithStringKey
 /// <remarks>The grain activates on the caller's silo, because only processes with the role s3 have the database and the key.</remarks>
 [PreferLocalPlacement]
 internal sealed class RenewalGrain(
-    BlobRenewals renewals, CatalogSnapshots snapshots, S3Health health, LedgerReplica replica, IHostApplicationLifetime lifetime)
+    BlobRenewals renewals, CatalogFence fence, S3Health health, LedgerReplica replica, IHostApplicationLifetime lifetime)
     : Grain, IRenewalGrain
 {
     public async Task<string?> RenewAsync()
@@ -30,7 +31,7 @@ internal sealed class RenewalGrain(
         {
             return await Task.Run(async () =>
             {
-                await snapshots.RequireCurrentAsync(stopping);
+                await fence.RequireCurrentAsync(stopping);
                 return await renewals.RunRoundAsync(stopping);
             });
         }

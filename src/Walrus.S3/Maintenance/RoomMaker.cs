@@ -4,13 +4,14 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 
 /// <summary>Frees space for a waiting upload by running maintenance work early. The cheapest steps are tried first.</summary>
 internal sealed partial class RoomMaker(
     CatalogDatabase catalog, BlobAccount account, BlobDeleter deleter, FilePacker packer, MoveWriter moves, BlobRewriter rewriter,
-    BlobMerger merger, CatalogSnapshots snapshots, IHostApplicationLifetime lifetime, ILogger<RoomMaker> logger)
+    BlobMerger merger, CatalogFence fence, IHostApplicationLifetime lifetime, ILogger<RoomMaker> logger)
 {
     private readonly Lock _lock = new();
     private volatile Task<bool>? _step;
@@ -50,7 +51,7 @@ internal sealed partial class RoomMaker(
     {
         // Another gateway may have freed space already.
         await account.CatchUpAsync(cancellationToken);
-        await snapshots.RequireCurrentAsync(cancellationToken);
+        await fence.RequireCurrentAsync(cancellationToken);
         return await deleter.DeleteReleasedAsync(cancellationToken) > 0
             || await TryMoveAsync(packer.PackNowAsync(cancellationToken))
             || await moves.ReclaimAsync(cancellationToken)

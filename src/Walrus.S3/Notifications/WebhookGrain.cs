@@ -5,6 +5,7 @@ using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Notifications;
 
@@ -24,7 +25,7 @@ internal interface IWebhookGrain : IGrainWithStringKey
 /// <remarks>The grain activates on the caller's silo, because only processes with the role s3 have the database and the URL.</remarks>
 [PreferLocalPlacement]
 internal sealed class WebhookGrain(
-    S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, WebhookClient client, S3Metrics metrics, LedgerReplica replica,
+    S3Setup setup, CatalogDatabase catalog, CatalogFence fence, WebhookClient client, S3Metrics metrics, LedgerReplica replica,
     NetworkClock clock, IHostApplicationLifetime lifetime) : Grain, IWebhookGrain
 {
     // Only the oldest events are in memory, however long the backlog is.
@@ -65,7 +66,7 @@ internal sealed class WebhookGrain(
     private async Task<TimeSpan?> DeliverOldestAsync(string target, CancellationToken cancellationToken)
     {
         // A copy of the database must not deliver the events of the original.
-        await snapshots.RequireCurrentAsync(cancellationToken);
+        await fence.RequireCurrentAsync(cancellationToken);
         List<StoredEvent> waiting = await catalog.QueryAsync(db => db.ListWaitingAsync(target, WindowSize));
         bool hasMore = waiting.Count == WindowSize;
         _sender.Retries.KeepOnly(waiting.Select(static stored => stored.Sequence));

@@ -15,6 +15,7 @@ using Walrus.Ledger.Errors;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
@@ -28,7 +29,7 @@ namespace Walrus.S3.Protocol;
 /// The S3 request pipeline, which parses, authenticates, authorizes and runs each request, and converts failures to S3 errors.
 /// </summary>
 internal sealed partial class S3Api(
-    S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogSnapshots snapshots, S3Metrics metrics,
+    S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogFence fence, S3Metrics metrics,
     RequestAccess access, RequestBudget budget, MinioProbes probes, NetworkClock clock, ILogger<S3Api> logger)
 {
     public async Task HandleAsync(HttpContext http)
@@ -71,7 +72,7 @@ internal sealed partial class S3Api(
     private async Task RunAsync(S3Request request, S3Operation operation)
     {
         if (operation.NeedsCatalog)
-            await snapshots.RequireCurrentAsync(request.Aborted);
+            await fence.RequireCurrentAsync(request.Aborted);
         if (operation.Action is { } action)
             await AdmitAsync(request, operation, action);
 

@@ -4,6 +4,7 @@ using Walrus.Grains.Jobs;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Recovery;
 
@@ -13,7 +14,7 @@ namespace Walrus.S3.Recovery;
 /// the catalog is rebuilt, and then takes a new snapshot of all rows.
 /// </summary>
 internal sealed partial class NameRecovery(
-    S3Setup setup, CatalogDatabase catalog, CatalogSnapshots snapshots, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
+    S3Setup setup, CatalogDatabase catalog, CatalogFence fence, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
     ILogger<NameRecovery> logger) : IJob, IHostedLifecycleService
 {
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(20);
@@ -37,7 +38,7 @@ internal sealed partial class NameRecovery(
             LogUnused(_names.SetAside());
 
         await catalog.RefreshUsageAsync();
-        await snapshots.RequireCurrentAsync(cancellationToken);
+        await fence.RequireCurrentAsync(cancellationToken);
         Progress = null;
         _finished.TrySetResult();
         return StepResult.Finished;
@@ -99,7 +100,7 @@ internal sealed partial class NameRecovery(
         if (!_names.AreDueFor(await SnapshotState.ReadAsync(db)))
             throw S3Exception.ServiceUnavailable("The names were restored in another way meanwhile.");
         await SnapshotFormat.LoadAsync(db, rows, count => Progress = $"{count} rows loaded");
-        db.LastId += CatalogSnapshots.IdsSinceSnapshot;
+        db.LastId += SnapshotRestore.IdsSinceSnapshot;
         RecoveredNames.RecordLoaded(db);
     }
 

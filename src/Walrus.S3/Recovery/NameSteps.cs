@@ -3,6 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Recovery;
 
@@ -12,7 +13,7 @@ namespace Walrus.S3.Recovery;
 /// created or has already deleted. Only one step may run at a time, and no other process may use the catalog.
 /// </summary>
 internal sealed class NameSteps(
-    S3Setup setup, CatalogDatabase catalog, ISqlEngine engine, CatalogSnapshots snapshots, SnapshotIndex index, ChangeGate gate,
+    S3Setup setup, CatalogDatabase catalog, ISqlEngine engine, CatalogFence fence, SnapshotIndex index, ChangeGate gate,
     LedgerReplica replica) : IDisposable
 {
     private NameLog? _log;
@@ -40,7 +41,7 @@ internal sealed class NameSteps(
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            await snapshots.RequireCurrentAsync(cancellationToken);
+            await fence.RequireCurrentAsync(cancellationToken);
             if (await catalog.ReadAsync(db => TryTakeAsync(db, folder, cancellationToken)) is { } place)
                 return (place, _log!);
         }

@@ -11,7 +11,7 @@ public sealed class CycleTests
     [InlineData("Walrus.S3/Content/")]
     [InlineData("Walrus.S3/Maintenance/Moving/")]
     [InlineData("Walrus.S3/Maintenance/UploadWriter.cs")]
-    [InlineData("Walrus.S3/Maintenance/CatalogSnapshots.cs")]
+    [InlineData("Walrus.S3/Maintenance/Snapshots/")]
     [InlineData("Walrus.S3/Maintenance/BlobDeleter.cs")]
     public void Classes_that_store_blobs_or_make_room_look_up_no_services(string path) => AssertUnused(path, "IServiceProvider", "Lazy");
 

@@ -1,6 +1,7 @@
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
+using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance.Moving;
 
@@ -9,12 +10,12 @@ namespace Walrus.S3.Maintenance.Moving;
 /// emptied. That may require a new snapshot, because the last snapshot can still refer to those blobs.
 /// </summary>
 internal sealed class MoveWriter(
-    BlobNetwork network, StoreBudget budget, CompactStores compact, CatalogDatabase catalog, CatalogSnapshots snapshots,
+    BlobNetwork network, StoreBudget budget, CompactStores compact, CatalogDatabase catalog, CatalogSnapshots snapshots, CatalogFence fence,
     BlobDeleter deleter) : BlobWriter(network, budget, compact)
 {
     public override async Task<bool> ReclaimAsync(CancellationToken cancellationToken)
     {
-        await snapshots.RequireCurrentAsync(cancellationToken);
+        await fence.RequireCurrentAsync(cancellationToken);
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0)
             return true;
         if (Budget.MustSave || await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync))

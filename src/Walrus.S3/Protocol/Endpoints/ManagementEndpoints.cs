@@ -9,6 +9,7 @@ using Walrus.Core.Quilts;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 
@@ -16,7 +17,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>The endpoints for <c>walrus s3</c> and the dashboard. Requests are signed like any other, and responses are JSON.</summary>
 internal sealed class ManagementEndpoints(
-    CatalogDatabase catalog, BlobAccount account, CatalogSnapshots snapshots, ContentReader reader,
+    CatalogDatabase catalog, BlobAccount account, CatalogSnapshots snapshots, SnapshotRestore snapshotRestore, ContentReader reader,
     BackupHolds holds, RestoreCheck restoreCheck, IServiceProvider services)
 {
     /// <summary>The first path segment of these endpoints. It is not a valid bucket name.</summary>
@@ -74,19 +75,19 @@ internal sealed class ManagementEndpoints(
 
     private async Task RestoreAsync(S3Request request, bool skipsUnreadable)
     {
-        await snapshots.RestoreAsync(skipsUnreadable, request.Aborted);
+        await snapshotRestore.RestoreAsync(skipsUnreadable, request.Aborted);
         long lost = await restoreCheck.CountLostBlobsAsync(request.Aborted);
         await DescribeSnapshotAsync(request, lost > 0 ? lost : null);
     }
 
     public async Task DiscardSnapshotAsync(S3Request request)
     {
-        await snapshots.DiscardAsync(request.Aborted);
+        await snapshotRestore.DiscardAsync(request.Aborted);
         await DescribeSnapshotAsync(request);
     }
 
     public Task GetProgressAsync(S3Request request) =>
-        request.Response.WriteAsJsonAsync(new S3RestoreBody(snapshots.RestoredRows), S3Json.Default.S3RestoreBody);
+        request.Response.WriteAsJsonAsync(new S3RestoreBody(snapshotRestore.RestoredRows), S3Json.Default.S3RestoreBody);
 
     /// <summary>
     /// Returns the stored bytes of the requested extents that still exist. <c>walrus backup</c> uses this for extents in quilts.

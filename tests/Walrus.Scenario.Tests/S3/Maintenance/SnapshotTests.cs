@@ -7,6 +7,7 @@ using Walrus.Ledger.Objects;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
@@ -97,7 +98,7 @@ public sealed class SnapshotTests(Networks networks)
         await catalog.WriteAsync(
             async db =>
             {
-                slower = bucket.Service<CatalogSnapshots>().KeepAsync(TimeSpan.Zero, CancellationToken.None);
+                slower = bucket.Service<SnapshotRetention>().KeepAsync(TimeSpan.Zero, CancellationToken.None);
                 await db.KeepSnapshotsAsync([newer]);
             },
             CancellationToken.None);
@@ -211,14 +212,14 @@ public sealed class SnapshotTests(Networks networks)
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
         using PostgresEngine engine = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
-        CatalogSnapshots other = OpenSecondProcess(network, engine).Snapshots;
-        await other.RequireCurrentAsync(CancellationToken.None);
+        SecondProcess other = OpenSecondProcess(network, engine);
+        await other.RequireCurrentAsync();
 
         await bucket.PutAsync("key", [1]);
 
-        S3Exception refusal = await Assert.ThrowsAsync<S3Exception>(() => other.RequireCurrentAsync(CancellationToken.None).AsTask());
+        S3Exception refusal = await Assert.ThrowsAsync<S3Exception>(other.RequireCurrentAsync);
         Assert.Contains("another process", refusal.Message, StringComparison.Ordinal);
-        await Assert.ThrowsAsync<S3Exception>(() => other.TakeAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<S3Exception>(() => other.Snapshots.TakeAsync(CancellationToken.None));
         await bucket.PutAsync("key", [2]);
     }
 
@@ -230,15 +231,15 @@ public sealed class SnapshotTests(Networks networks)
         TestBucket bucket = await TestBucket.CreateAsync(network);
         await bucket.PutAsync("key", [1]);
         using PostgresEngine engine = new(await networks.Postgres.CreateDatabaseAsync(networks.NewName()));
-        (CatalogDatabase copy, CatalogSnapshots other) = OpenSecondProcess(network, engine);
-        await other.RestoreAsync(skipsUnreadable: false, CancellationToken.None);
+        SecondProcess other = OpenSecondProcess(network, engine);
+        await other.Restore.RestoreAsync(skipsUnreadable: false, CancellationToken.None);
         for (int failed = 0; failed < 3; failed++)
-            await copy.WriteAsync(static db => SnapshotState.StartAttemptAsync(db, newest: 0, "other"), CancellationToken.None);
-        await other.RequireCurrentAsync(CancellationToken.None);
+            await other.Catalog.WriteAsync(static db => SnapshotState.StartAttemptAsync(db, newest: 0, "other"), CancellationToken.None);
+        await other.RequireCurrentAsync();
 
         await SnapshotAsync(bucket);
 
-        await Assert.ThrowsAsync<S3Exception>(() => other.RequireCurrentAsync(CancellationToken.None).AsTask());
+        await Assert.ThrowsAsync<S3Exception>(other.RequireCurrentAsync);
         await bucket.PutAsync("key", [2]);
     }
 
@@ -262,13 +263,16 @@ public sealed class SnapshotTests(Networks networks)
     }
 
     /// <summary>Creates the services of a second process with the same key and a different database.</summary>
-    private static (CatalogDatabase Catalog, CatalogSnapshots Snapshots) OpenSecondProcess(WalrusNetwork network, ISqlEngine engine)
+    private static SecondProcess OpenSecondProcess(WalrusNetwork network, ISqlEngine engine)
     {
         IServiceProvider services = network.Services(0);
         CatalogDatabase catalog = ActivatorUtilities.CreateInstance<CatalogDatabase>(services, engine);
         SnapshotIndex index = ActivatorUtilities.CreateInstance<SnapshotIndex>(services);
         HoldRecovery holds = ActivatorUtilities.CreateInstance<HoldRecovery>(services, catalog, index);
-        return (catalog, ActivatorUtilities.CreateInstance<CatalogSnapshots>(services, catalog, index, holds));
+        CatalogFence fence = ActivatorUtilities.CreateInstance<CatalogFence>(services, catalog, index);
+        CatalogSnapshots snapshots = ActivatorUtilities.CreateInstance<CatalogSnapshots>(services, catalog, index, holds, fence);
+        SnapshotRestore restore = ActivatorUtilities.CreateInstance<SnapshotRestore>(services, catalog, index, fence, snapshots);
+        return new SecondProcess(catalog, fence, snapshots, restore);
     }
 
     /// <summary>Takes a snapshot, and returns its blobs.</summary>
@@ -296,5 +300,10 @@ public sealed class SnapshotTests(Networks networks)
         await using SqlSession db = await bucket.Service<ISqlEngine>().BeginAsync(SessionKind.Write);
         await db.RunScriptAsync("DROP SCHEMA walrus_s3 CASCADE; COMMIT");
         Assert.Equal(503, (await bucket.SendAsync("GET /")).Status);
+    }
+
+    private sealed record SecondProcess(CatalogDatabase Catalog, CatalogFence Fence, CatalogSnapshots Snapshots, SnapshotRestore Restore)
+    {
+        public async Task RequireCurrentAsync() => await Fence.RequireCurrentAsync(CancellationToken.None);
     }
 }

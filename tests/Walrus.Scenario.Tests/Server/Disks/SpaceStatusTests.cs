@@ -6,6 +6,7 @@ using Walrus.Grains.Health;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.Server.Tests.Backups;
 using Walrus.Support.Stores;

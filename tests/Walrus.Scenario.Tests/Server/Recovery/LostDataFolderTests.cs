@@ -7,6 +7,7 @@ using Walrus.Ledger.Events;
 using Walrus.Node.Expiry;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests.Recovery;

@@ -8,6 +8,7 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.S3.Tests.Content;
 using Walrus.Testing;

@@ -7,7 +7,7 @@ using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
 using Walrus.S3.Content;
 
-namespace Walrus.S3.Maintenance;
+namespace Walrus.S3.Maintenance.Snapshots;
 
 /// <summary>The sealed attribute of a snapshot's blob.</summary>
 /// <param name="Number">The snapshot's number; the highest is the newest.</param>
@@ -112,6 +112,20 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
         }
 
         return [.. chain];
+    }
+
+    /// <summary>Lists the blobs of these snapshots and of those that they build on.</summary>
+    public List<SnapshotLink> ListBlobs(IEnumerable<SnapshotLink?> heads)
+    {
+        Dictionary<ObjectId, SnapshotLink> links = [];
+        foreach (SnapshotLink? head in heads)
+        {
+            SnapshotLink? link = head;
+            while (link is not null && links.TryAdd(link.Blob.Id, link))
+                link = Find(link.Previous);
+        }
+
+        return [.. links.Values];
     }
 
     /// <summary>Labels a blob. A snapshot's last blob also becomes the successor of the newest snapshot, in the same transaction.</summary>

@@ -4,7 +4,7 @@ using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.S3.Maintenance;
+namespace Walrus.S3.Maintenance.Snapshots;
 
 /// <summary>Downloads snapshots from the network.</summary>
 internal sealed class SnapshotReader(SnapshotIndex index, ContentReader reader, SpoolSpace space)

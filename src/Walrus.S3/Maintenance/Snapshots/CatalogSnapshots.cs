@@ -4,7 +4,6 @@ using Walrus.Client.Buffers;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
-using Walrus.Grains.Health;
 using Walrus.Grains.Time;
 using Walrus.Http;
 using Walrus.S3.Catalog;
@@ -13,34 +12,17 @@ using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.S3.Maintenance;
+namespace Walrus.S3.Maintenance.Snapshots;
 
-/// <summary>
-/// Saves the catalog to the network and restores it. A snapshot contains either all rows or the changes since the previous snapshot. The
-/// newest snapshot also identifies the account's authoritative database, and any other database is rejected.
-/// </summary>
+/// <summary>Saves the catalog to the network. A snapshot contains either all rows or the changes since the previous snapshot.</summary>
 internal sealed class CatalogSnapshots(
     S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, SnapshotReader reader, BlobAccount account, BlobDeleter deleter,
-    BlobSizes sizes, SpoolSpace space, NetworkClock clock, HealthRegistry health, BlobNetwork network, StoreBudget budget,
-    CompactStores compact, HoldRecovery holds, SpareSpace spare, ChangeGate changes) : BlobWriter(network, budget, compact)
+    BlobSizes sizes, SpoolSpace space, NetworkClock clock, CatalogFence fence, BlobNetwork network, StoreBudget budget,
+    CompactStores compact, HoldRecovery holds, SpareSpace spare, ChangeGate changes, SnapshotRetention retention)
+    : BlobWriter(network, budget, compact)
 {
-    /// <summary>
-    /// How long superseded snapshots are kept. A ledger that is restored from a backup knows only the snapshots from that time.
-    /// </summary>
-    public static readonly TimeSpan Retention = TimeSpan.FromDays(14);
-
     // At this number, even large increments are merged into one, because each is a blob that must be paid for.
     private const int MaxIncrements = 96;
-
-    /// <summary>
-    /// The number of row ids to skip after loading a snapshot. Object versions that are newer than the snapshot can be recovered if they
-    /// are locked. They keep their ids, so new rows must not use those ids.
-    /// </summary>
-    public const long IdsSinceSnapshot = 1L << 32;
-
-    private const string SnapshotExpired = "The S3 database is empty, and its last snapshot has expired. Put the database or a backup "
-        + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "
-        + "'walrus s3 restore --discard-snapshot' to give up the objects and start with empty buckets.";
 
     // This message does not say how much space is missing. /health already reports how much space an upload needs, and that figure includes
     // the space for a snapshot.
@@ -48,13 +30,10 @@ internal sealed class CatalogSnapshots(
 
     // Half the grace period, so that a snapshot records a blob's release before the blob is due to be deleted.
     private static readonly TimeSpan Period = BlobNetwork.GracePeriod / 2;
-    private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
 
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
     private readonly Lock _lock = new();
     private Task? _claim;
-    private volatile Approval? _approval;
-    private long _restoredRows;
     private Misfit? _misfit;
     private long _smallestChain;
 
@@ -66,22 +45,6 @@ internal sealed class CatalogSnapshots(
     /// </summary>
     private sealed record Misfit(ObjectId? Head, long LastChange, Demand Demand);
 
-    private sealed record Approval(long Failures, ObjectId? Newest);
-
-    /// <summary>The number of rows that the current or last restore has loaded. It is 0 while the snapshot is being downloaded.</summary>
-    public long RestoredRows => Volatile.Read(ref _restoredRows);
-
-    /// <summary>
-    /// Throws if this database did not take the newest snapshot, such as an empty database on a new disk or a second one with the same key.
-    /// Otherwise clients would see their objects as deleted, and maintenance would delete the blobs.
-    /// </summary>
-    public async ValueTask RequireCurrentAsync(CancellationToken cancellationToken)
-    {
-        SnapshotLink? newest = await index.FindNewestAsync(cancellationToken);
-        if (_approval != new Approval(catalog.Failures, newest?.Blob.Id))
-            await CheckAsync(newest);
-    }
-
     /// <summary>Takes the first snapshot before the first upload, so that two new databases cannot both accept objects.</summary>
     public async ValueTask RequireClaimAsync(CancellationToken cancellationToken)
     {
@@ -92,7 +55,7 @@ internal sealed class CatalogSnapshots(
         lock (_lock)
             claim = _claim = _claim is { IsCompleted: false } ? _claim : Task.Run(ClaimAsync, CancellationToken.None);
         await claim.WaitAsync(cancellationToken);
-        await RequireCurrentAsync(cancellationToken);
+        await fence.RequireCurrentAsync(cancellationToken);
 
         Task<bool> ClaimAsync() => TakeIfAsync(state => index.Find(state.Head) is null, CancellationToken.None);
     }
@@ -130,46 +93,9 @@ internal sealed class CatalogSnapshots(
         long WithMargin(long bytes) => bytes * 5 / 4 + sizes.SnapshotRoom / 2;
     }
 
-    /// <summary>
-    /// Keeps the blobs of the snapshots that were the newest within this time, as far as their share of the space allows, and releases the
-    /// others.
-    /// </summary>
-    public async Task KeepAsync(TimeSpan retention, CancellationToken cancellationToken)
-    {
-        List<ObjectId> seen = await catalog.QueryAsync(BlobTable.ListLiveSnapshotBlobsAsync);
-        List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
-        SnapshotState state = await CheckAsync(heads.LastOrDefault());
-        DateTimeOffset cutoff = clock.GetUtcNow() - retention;
-        int first = Math.Max(heads.FindLastIndex(head => head.Label.Taken <= cutoff), 0);
-
-        long units = await catalog.QueryAsync(UsageTable.CountUnitsAsync);
-        SnapshotRetention policy = new(index, account.Capacity, units * BlobSizes.UnitBytes);
-
-        // The next incremental snapshot builds on the recorded head, which may not be the newest snapshot after a crash.
-        IEnumerable<SnapshotLink> links = policy.Choose(required: [heads.LastOrDefault(), index.Find(state.Head)], heads[first..]);
-        Placement[] needed = [.. links.Select(static link => BlobNetwork.Place(link.Blob, (long)link.Blob.Size))];
-        seen.AddRange(needed.Select(static blob => blob.Location.Object));
-
-        // A snapshot that was superseded before any sweep saw it would otherwise keep its space for the grace period.
-        IEnumerable<Placement> strays = policy.ListBlobs([.. heads]).ExceptBy(seen, static link => link.Blob.Id)
-            .Select(static link => BlobNetwork.Place(link.Blob, bytes: 0));
-        await catalog.WriteAsync(
-            async db =>
-            {
-                // A concurrent call may have kept a newer snapshot, which this one must not release.
-                if ((await db.ListLiveSnapshotBlobsAsync()).Except(seen).Any())
-                    return;
-
-                await db.KeepSnapshotsAsync(needed);
-                if (retention == TimeSpan.Zero)
-                    await db.ReleaseStraysAsync(strays);
-            },
-            cancellationToken);
-    }
-
     public override async Task<bool> ReclaimAsync(CancellationToken cancellationToken)
     {
-        await RequireCurrentAsync(cancellationToken);
+        await fence.RequireCurrentAsync(cancellationToken);
 
         // Normally, blobs are deleted only after a snapshot. Here the snapshot itself needs their space, so delete them first.
         return await DeleteUnneededAsync(cancellationToken) || await deleter.GiveUpDeletedObjectsAsync(cancellationToken) > 0;
@@ -184,72 +110,12 @@ internal sealed class CatalogSnapshots(
             return true;
 
         // Delete superseded snapshots early, because storing objects is more important than keeping old snapshots.
-        await KeepAsync(retention: TimeSpan.Zero, cancellationToken);
+        await retention.KeepAsync(TimeSpan.Zero, cancellationToken);
         return await deleter.DeleteReleasedAsync(cancellationToken) > 0;
     }
 
-    /// <summary>Returns the newest snapshot if it is newer than the database, and otherwise null.</summary>
-    public async Task<SnapshotLabel?> FindNewerAsync(CancellationToken cancellationToken)
-    {
-        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
-        return IsCurrent(await catalog.QueryAsync(SnapshotState.ReadAsync), newest) ? null : newest!.Label;
-    }
-
-    /// <summary>Whether the database is empty although the account had snapshots, all of which have expired.</summary>
-    public async Task<bool> HasMissedRestoreAsync(CancellationToken cancellationToken)
-    {
-        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
-        return HasMissedRestore(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
-    }
-
-    /// <summary>Accepts the database as it is, because the newest snapshot can no longer be restored.</summary>
-    public async Task DiscardAsync(CancellationToken cancellationToken)
-    {
-        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
-        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
-        SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
-        if (!HasMissedRestore(state, newest))
-            RequireOutdated(state, newest);
-        if (newest is not null && index.ChainOf(newest.Blob.Id) is [_, ..])
-            throw new S3Exception(409, "SnapshotIsUsable", "The newest snapshot has not expired, so its objects can be restored.");
-
-        await catalog.WriteAsync(static db => SnapshotState.RecordRestored(db), cancellationToken);
-        await CheckAsync(newest);
-    }
-
-    /// <summary>
-    /// Replaces an outdated database with the newest snapshot, in one transaction. A restored ledger may list snapshots that were deleted
-    /// after its backup. Those are skipped only on request, because an outage of the nodes looks the same.
-    /// </summary>
-    public async Task RestoreAsync(bool skipsUnreadable, CancellationToken cancellationToken)
-    {
-        using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
-        if (await HasMissedRestoreAsync(cancellationToken))
-            throw new S3Exception(404, "NoSuchSnapshot", SnapshotExpired);
-        SnapshotLink newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault() ?? throw new S3Exception(
-            404, "NoSuchSnapshot", $"The account {account.Address} has no snapshot. Check that the server has the original buckets.key.");
-        RequireOutdated(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
-        Volatile.Write(ref _restoredRows, 0);
-        await using FileStream file = reader.CreateTemporaryFile();
-        await catalog.TryUpgradeAsync(cancellationToken);
-        SnapshotLink loaded = skipsUnreadable
-            ? await reader.DownloadNewestReadableAsync(file, cancellationToken)
-            : await reader.DownloadAsync(newest, file, cancellationToken);
-        file.Position = 0;
-        await catalog.WriteAsync(
-            async db =>
-            {
-                RequireOutdated(await SnapshotState.ReadAsync(db), newest);
-                await SnapshotFormat.LoadAsync(db, file, rows => Volatile.Write(ref _restoredRows, rows));
-                db.LastId += IdsSinceSnapshot;
-                SnapshotState.RecordLoaded(db, newest.Label.Number, loaded.Blob.Id, loaded.Label.Taken);
-                if (loaded.Blob.Id != newest.Blob.Id)
-                    SnapshotState.RecordRestored(db, loaded.Label.Taken);
-            },
-            CancellationToken.None);
-        await catalog.RefreshUsageAsync();
-        await CheckAsync(newest);
-    }
+    /// <summary>Waits for any running snapshot to finish. This process takes no further snapshots until the lease is disposed.</summary>
+    public ValueTask<RateLimitLease> PauseAsync(CancellationToken cancellationToken) => _oneAtATime.AcquireAsync(1, cancellationToken);
 
     protected override Task<string?> AdviseAsync(Shortage shortage, CancellationToken cancellationToken) =>
         Task.FromResult<string?>(NoRoom);
@@ -265,51 +131,6 @@ internal sealed class CatalogSnapshots(
     private bool IsMissing(SnapshotState state) =>
         state.IsRestored || (state.Head is { } head && !account.Holds(head)) || LacksHolds(state);
 
-    /// <summary>
-    /// Checks that the database is current. The caller must read the ledger first, because the database counts a snapshot before it is
-    /// stored.
-    /// </summary>
-    private async Task<SnapshotState> CheckAsync(SnapshotLink? newest)
-    {
-        long failures = catalog.Failures;
-        SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
-        string? refusal = new RecoveredNames(setup.Folder).AreDueFor(state) ? RecoveredNames.Loading
-            : HasMissedRestore(state, newest) ? SnapshotExpired
-            : IsCurrent(state, newest) ? null
-            : setup.HasRecoveryCopies ? RecoveredNames.OnDisks
-            : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
-            + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
-        health.Report(Outdated, refusal);
-        _approval = refusal is null ? new Approval(failures, newest?.Blob.Id) : null;
-        return refusal is null ? state : throw S3Exception.ServiceUnavailable(refusal);
-    }
-
-    private bool HasMissedRestore(SnapshotState state, SnapshotLink? newest) =>
-        newest is null && state is { Number: 0, IsRestored: false } && index.HasExpiredSnapshot();
-
-    private bool IsCurrent(SnapshotState state, SnapshotLink? newest)
-    {
-        if (newest is null || state.IsRestored)
-            return true;
-        if (newest.Label.Number > state.Number)
-            return false;
-        if (newest.Label.Token is not { } token || token == state.Token)
-            return true;
-
-        // If this replica does not have the database's last snapshot, that snapshot is newer than all that the replica knows. Either the
-        // replica is behind or the ledger was restored.
-        return state.Head is not null && (index.Find(state.Head) is not { } head || head.Rank.CompareTo(newest.Rank) >= 0);
-    }
-
-    private void RequireOutdated(SnapshotState state, SnapshotLink? newest)
-    {
-        if (IsCurrent(state, newest))
-        {
-            throw new S3Exception(
-                409, "DatabaseIsCurrent", "The database is not older than the newest snapshot, so a restore could only lose names.");
-        }
-    }
-
     private Task<bool> TakeIfAsync(Func<SnapshotState, bool> isWanted, CancellationToken cancellationToken) =>
         TakeIfAsync(isWanted, Scope.Any, cancellationToken);
 
@@ -320,7 +141,7 @@ internal sealed class CatalogSnapshots(
             return false;
 
         SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
-        SnapshotState state = await CheckAsync(newest);
+        SnapshotState state = await fence.CheckAsync(newest);
         await holds.RecoverAsync(cancellationToken);
         await Budget.MeasureAsync();
         if (_misfit is { } misfit && (misfit.Head, misfit.LastChange) == (state.Head, state.LastChange))
@@ -469,7 +290,7 @@ internal sealed class CatalogSnapshots(
 
                 // Another database may have taken a snapshot during the upload.
                 await account.CatchUpAsync(cancellationToken);
-                await RequireCurrentAsync(cancellationToken);
+                await fence.RequireCurrentAsync(cancellationToken);
                 if (label.IsLast)
                     break;
                 await index.AddAsync(part.Location.Object, label, cancellationToken);

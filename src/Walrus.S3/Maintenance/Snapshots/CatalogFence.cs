@@ -1,0 +1,72 @@
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
+using Walrus.Http;
+using Walrus.S3.Catalog;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Maintenance.Snapshots;
+
+/// <summary>
+/// Rejects a database that is out of date. The newest snapshot identifies the account's authoritative database, and no other database may
+/// serve requests or run maintenance.
+/// </summary>
+internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, HealthRegistry health)
+{
+    public const string SnapshotExpired = "The S3 database is empty, and its last snapshot has expired. Put the database or a backup "
+        + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "
+        + "'walrus s3 restore --discard-snapshot' to give up the objects and start with empty buckets.";
+
+    private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
+
+    private volatile Approval? _approval;
+
+    private sealed record Approval(long Failures, ObjectId? Newest);
+
+    /// <summary>
+    /// Throws if this database did not take the newest snapshot, such as an empty database on a new disk or a second one with the same key.
+    /// Otherwise clients would see their objects as deleted, and maintenance would delete the blobs.
+    /// </summary>
+    public async ValueTask RequireCurrentAsync(CancellationToken cancellationToken)
+    {
+        SnapshotLink? newest = await index.FindNewestAsync(cancellationToken);
+        if (_approval != new Approval(catalog.Failures, newest?.Blob.Id))
+            await CheckAsync(newest);
+    }
+
+    /// <summary>
+    /// Checks that the database is current. The caller must read the ledger first, because the database counts a snapshot before it is
+    /// stored.
+    /// </summary>
+    public async Task<SnapshotState> CheckAsync(SnapshotLink? newest)
+    {
+        long failures = catalog.Failures;
+        SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
+        string? refusal = new RecoveredNames(setup.Folder).AreDueFor(state) ? RecoveredNames.Loading
+            : HasMissedRestore(state, newest) ? SnapshotExpired
+            : IsCurrent(state, newest) ? null
+            : setup.HasRecoveryCopies ? RecoveredNames.OnDisks
+            : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
+            + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
+        health.Report(Outdated, refusal);
+        _approval = refusal is null ? new Approval(failures, newest?.Blob.Id) : null;
+        return refusal is null ? state : throw S3Exception.ServiceUnavailable(refusal);
+    }
+
+    /// <summary>Whether the database is empty although the account had snapshots, all of which have expired.</summary>
+    public bool HasMissedRestore(SnapshotState state, SnapshotLink? newest) =>
+        newest is null && state is { Number: 0, IsRestored: false } && index.HasExpiredSnapshot();
+
+    public bool IsCurrent(SnapshotState state, SnapshotLink? newest)
+    {
+        if (newest is null || state.IsRestored)
+            return true;
+        if (newest.Label.Number > state.Number)
+            return false;
+        if (newest.Label.Token is not { } token || token == state.Token)
+            return true;
+
+        // If this replica does not have the database's last snapshot, that snapshot is newer than all that the replica knows. Either the
+        // replica is behind or the ledger was restored.
+        return state.Head is not null && (index.Find(state.Head) is not { } head || head.Rank.CompareTo(newest.Rank) >= 0);
+    }
+}

@@ -1,0 +1,95 @@
+using System.Threading.RateLimiting;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Model;
+
+namespace Walrus.S3.Maintenance.Snapshots;
+
+/// <summary>Restores a lost or outdated catalog from a snapshot on the network.</summary>
+internal sealed class SnapshotRestore(
+    CatalogDatabase catalog, BlobAccount account, SnapshotIndex index, SnapshotReader reader, CatalogFence fence,
+    CatalogSnapshots snapshots)
+{
+    /// <summary>
+    /// The number of row ids to skip after loading a snapshot. Object versions that are newer than the snapshot can be recovered if they
+    /// are locked. They keep their ids, so new rows must not use those ids.
+    /// </summary>
+    public const long IdsSinceSnapshot = 1L << 32;
+
+    private long _restoredRows;
+
+    /// <summary>The number of rows that the current or last restore has loaded. It is 0 while the snapshot is being downloaded.</summary>
+    public long RestoredRows => Volatile.Read(ref _restoredRows);
+
+    /// <summary>Returns the newest snapshot if it is newer than the database, and otherwise null.</summary>
+    public async Task<SnapshotLabel?> FindNewerAsync(CancellationToken cancellationToken)
+    {
+        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
+        return fence.IsCurrent(await catalog.QueryAsync(SnapshotState.ReadAsync), newest) ? null : newest!.Label;
+    }
+
+    /// <inheritdoc cref="CatalogFence.HasMissedRestore"/>
+    public async Task<bool> HasMissedRestoreAsync(CancellationToken cancellationToken)
+    {
+        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
+        return fence.HasMissedRestore(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
+    }
+
+    /// <summary>Accepts the database as it is, because the newest snapshot can no longer be restored.</summary>
+    public async Task DiscardAsync(CancellationToken cancellationToken)
+    {
+        using RateLimitLease pause = await snapshots.PauseAsync(cancellationToken);
+        SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
+        SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
+        if (!fence.HasMissedRestore(state, newest))
+            RequireOutdated(state, newest);
+        if (newest is not null && index.ChainOf(newest.Blob.Id) is [_, ..])
+            throw new S3Exception(409, "SnapshotIsUsable", "The newest snapshot has not expired, so its objects can be restored.");
+
+        await catalog.WriteAsync(static db => SnapshotState.RecordRestored(db), cancellationToken);
+        await fence.CheckAsync(newest);
+    }
+
+    /// <summary>
+    /// Replaces an outdated database with the newest snapshot, in one transaction. A restored ledger may list snapshots that were deleted
+    /// after its backup. Those are skipped only on request, because an outage of the nodes looks the same.
+    /// </summary>
+    public async Task RestoreAsync(bool skipsUnreadable, CancellationToken cancellationToken)
+    {
+        using RateLimitLease pause = await snapshots.PauseAsync(cancellationToken);
+        if (await HasMissedRestoreAsync(cancellationToken))
+            throw new S3Exception(404, "NoSuchSnapshot", CatalogFence.SnapshotExpired);
+        SnapshotLink newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault() ?? throw new S3Exception(
+            404, "NoSuchSnapshot", $"The account {account.Address} has no snapshot. Check that the server has the original buckets.key.");
+        RequireOutdated(await catalog.QueryAsync(SnapshotState.ReadAsync), newest);
+        Volatile.Write(ref _restoredRows, 0);
+        await using FileStream file = reader.CreateTemporaryFile();
+        await catalog.TryUpgradeAsync(cancellationToken);
+        SnapshotLink loaded = skipsUnreadable
+            ? await reader.DownloadNewestReadableAsync(file, cancellationToken)
+            : await reader.DownloadAsync(newest, file, cancellationToken);
+        file.Position = 0;
+        await catalog.WriteAsync(
+            async db =>
+            {
+                RequireOutdated(await SnapshotState.ReadAsync(db), newest);
+                await SnapshotFormat.LoadAsync(db, file, rows => Volatile.Write(ref _restoredRows, rows));
+                db.LastId += IdsSinceSnapshot;
+                SnapshotState.RecordLoaded(db, newest.Label.Number, loaded.Blob.Id, loaded.Label.Taken);
+                if (loaded.Blob.Id != newest.Blob.Id)
+                    SnapshotState.RecordRestored(db, loaded.Label.Taken);
+            },
+            CancellationToken.None);
+        await catalog.RefreshUsageAsync();
+        await fence.CheckAsync(newest);
+    }
+
+    private void RequireOutdated(SnapshotState state, SnapshotLink? newest)
+    {
+        if (fence.IsCurrent(state, newest))
+        {
+            throw new S3Exception(
+                409, "DatabaseIsCurrent", "The database is not older than the newest snapshot, so a restore could only lose names.");
+        }
+    }
+}
