@@ -40,6 +40,7 @@ internal static class S3Services
         services.AddSingleton<FilePacker>().AddSingleton<BlobRewriter>().AddSingleton<RoomMaker>().AddSingleton<HoldRecovery>();
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<CatalogFence>().AddSingleton<SnapshotRetention>().AddSingleton<SnapshotRestore>();
+        services.AddSingleton<ErasedSnapshots>();
         services.AddSingleton<ProgressTable>().AddSingleton<AccountEvents>().AddSingleton<BlobComparison>().AddSingleton<BackupHolds>();
         services.AddSingleton<SnapshotReader>().AddSingleton<BlobDeleter>().AddSingleton<S3Health>();
         services.AddTransient<Verifier>().AddTransient<ContentAudit>().AddTransient<SliverCensus>();

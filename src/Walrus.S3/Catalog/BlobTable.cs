@@ -119,6 +119,17 @@ internal static class BlobTable
         }
     }
 
+    /// <summary>Marks snapshot blobs for deletion without a grace period. <see cref="KeepSnapshotsAsync"/> does not undo this.</summary>
+    public static async Task DiscardSnapshotsAsync(this SqlSession db, IEnumerable<Placement> blobs)
+    {
+        foreach (Placement blob in blobs)
+        {
+            await db.RecordStrayBlobAsync(blob);
+            db.Execute(
+                $"UPDATE blob SET state = {Deleting}, live = 0, released = 1, touched = 0 WHERE object_id = $1", blob.Location.Object);
+        }
+    }
+
     public static Task<List<ObjectId>> ListLiveSnapshotBlobsAsync(this SqlSession db) =>
         db.QueryAsync($"SELECT object_id FROM blob WHERE bucket = {NoBucket} AND live > 0 AND state = {Kept}", ReadObjectId);
 

@@ -18,6 +18,7 @@ public sealed class DiskSimulationTests
     [Suite(Suite.Disks)]
     [InlineData(2, 4, 4, Accident.Backup, Accident.ReadOnly, Accident.Backup, Accident.Time)]
     [InlineData(3, 4, 4, Accident.Unplug, Accident.Swap, Accident.Blank)]
+    [InlineData(5, 4, 2, Accident.Time, Accident.Backup, Accident.Full, Accident.Backup, Accident.Time)]
     [InlineData(8, 5, 5, Accident.Convert, Accident.DeadForDays)]
     [InlineData(9, 4, 6, Accident.Convert, Accident.Crowding, Accident.DeadForDays)]
     [InlineData(11, 4, 4, Accident.Convert, Accident.BadSectors)]
