@@ -4,7 +4,6 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
-using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Notifications;

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
-using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Recovery;

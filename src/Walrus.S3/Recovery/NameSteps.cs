@@ -2,7 +2,6 @@ using System.Threading.RateLimiting;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.S3.Catalog;
-using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Recovery;

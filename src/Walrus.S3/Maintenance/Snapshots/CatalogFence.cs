@@ -1,8 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
-using Walrus.Http;
 using Walrus.S3.Catalog;
-using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Snapshots;
 

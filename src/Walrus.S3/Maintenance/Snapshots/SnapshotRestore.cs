@@ -1,7 +1,6 @@
 using System.Threading.RateLimiting;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Snapshots;
 

@@ -1,6 +1,5 @@
 using Walrus.Core.Identifiers;
 using Walrus.S3.Catalog;
-using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Testing;
 

@@ -63,6 +63,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
             await bucket.WaitAsync(minutes: 20);
         }
 
+        await bucket.WaitAsync(minutes: 60);
         BlobId[] all = await ListSnapshotsAsync(network.Services(0));
         await Task.WhenAll(network.Nodes.Select(async node => await node.Store.DeleteBlobAsync(all[0], CancellationToken.None)));
         await AssertRemainAsync(all);
@@ -91,7 +92,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
         network.Options.AddRange("--epoch", "30d");
         await network.StartAsync();
         await network.CreateBucketsAsync();
-        await network.PutAsync("/private/kept", Bytes.Random(1, 100_000));
+        await network.PutAsync("/private/kept", TestBucket.Bytes(100_000));
         await network.AdvanceAsync(TimeSpan.FromMinutes(20));
         return network;
     }
@@ -127,7 +128,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
         Array.ForEach(Directory.GetFiles(Path.Combine(network.Data, "s3"), "*.db*"), File.Delete);
         await network.StartAsync();
         await network.Management.RestoreAsync(CancellationToken.None);
-        await network.AssertReadsAsync([new("/private/kept", Bytes.Random(1, 100_000))]);
+        await network.AssertReadsAsync([new("/private/kept", TestBucket.Bytes(100_000))]);
     }
 
     private static async Task<BlobId[]> ListSnapshotsAsync(IServiceProvider services)

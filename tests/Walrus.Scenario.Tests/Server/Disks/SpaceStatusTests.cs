@@ -5,7 +5,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
-using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.Server.Tests.Backups;

@@ -6,7 +6,6 @@ using Walrus.Grains.Nodes;
 using Walrus.Ledger.Events;
 using Walrus.Node.Expiry;
 using Walrus.S3.Catalog;
-using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Server.Tests.Disks;
 

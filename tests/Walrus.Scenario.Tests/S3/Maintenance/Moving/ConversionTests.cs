@@ -6,7 +6,6 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
