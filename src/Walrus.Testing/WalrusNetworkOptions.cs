@@ -44,7 +44,10 @@ public sealed record WalrusNetworkOptions
     /// </summary>
     public bool OpenNetwork { get; init; }
 
-    /// <summary>Whether the network enables both rules of a production network: <c>OpenNetwork</c> and <c>KeptShards</c>.</summary>
+    /// <summary>
+    /// Whether an absent node may keep its shards, as in production, for example if the other nodes have no space for them. This enables
+    /// the ledger features <c>KeptShards</c> and <c>OpenNetwork</c>.
+    /// </summary>
     internal bool KeepsShards { get; init; }
 
     /// <summary>

@@ -117,8 +117,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     }
 
     /// <summary>
-    /// Exports the backup holds from S3's database, so that they survive the restore. An archive made with <c>walrus backup --hold</c>
-    /// omits some files, and relies on its hold to keep them on the storage nodes.
+    /// Copies the existing holds out of S3's database before the restore replaces it. Archives made with <c>walrus backup --hold</c> need
+    /// them: such an archive omits some files, and its hold keeps those files on the storage nodes.
     /// </summary>
     private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
     {

@@ -64,8 +64,8 @@ internal sealed class DiskAssignment(IReadOnlyList<KnownDisk> disks, IReadOnlyDi
     }
 
     /// <summary>
-    /// Tries to put every disk to use, with at most <c>goal</c> shards each, by moving nodes to the least loaded disk. Two nodes never swap
-    /// disks, because both nodes would lose data if either disk failed during the swap.
+    /// Moves nodes to the least loaded disk, aiming to use every disk and to have at most <c>goal</c> shards on each. Two nodes never swap
+    /// disks. Halfway through a swap, each disk would hold data of both nodes, so one disk failure would damage both.
     /// </summary>
     private void Rebalance(Dictionary<string, KnownDisk> homes, int goal)
     {

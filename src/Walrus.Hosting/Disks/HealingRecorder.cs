@@ -56,15 +56,13 @@ internal sealed partial class HealingRecorder(
         return Task.CompletedTask;
     }
 
-    /// <summary>
-    /// Returns whether a node is missing slivers. Newly assigned shards are ignored. A busy node normally has repairs queued, so queued
-    /// repairs count as missing slivers only if a disk is failing.
-    /// </summary>
+    /// <summary>Returns whether a node is missing slivers. Newly assigned shards are ignored.</summary>
     private static bool LacksSlivers(LocalNode node, NodeHealer healer)
     {
         RepairCursor cursor = healer.Repair.Cursor;
         return (!healer.Repair.IsComplete && cursor.Incoming.IsEmpty)
             || !cursor.Lacking.IsSubsetOf(cursor.Incoming)
+            // A backlog of repairs is normal on a busy node, so count it only if a disk is failing.
             || (healer.Backlog > 0 && (node.IsDiskHung || node.DiskFailure is not null));
     }
 

@@ -87,9 +87,9 @@ internal sealed partial class NodeProblems(
             registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
     }
 
-    // The message for a node without a working disk gives no cause or remedy, because the failed disk is reported as a separate problem.
     private static string? FindUploadProblem(LocalNode node) => node switch
     {
+        // No cause or remedy is needed here, because the failed disk is reported as a separate problem.
         { Store: MultiDiskStore { Disks.InService: [] } } => "refuses uploads until it has a working disk.",
         { DiskFailure: { } cause } => $"refuses uploads: {cause.TrimEnd('.')}. Free some space, or repair the disk.",
         _ => null,
@@ -108,8 +108,8 @@ internal sealed partial class NodeProblems(
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
 
-        // Do not report a committee member just because it is suspended. Its operator may already have fixed the cause, and the suspension
-        // ends automatically.
+        // A suspended node that is still on the committee does not count as idle. The suspension ends by itself, and the operator may
+        // already have fixed the cause.
         if (machine.CurrentCommittee.Find(node.Id) is not null && !machine.IsAbsent(node.Id))
             return null;
         CommitteeStanding standing = CommitteeStanding.Of(machine, node);

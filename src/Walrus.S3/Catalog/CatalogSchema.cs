@@ -9,13 +9,13 @@ namespace Walrus.S3.Catalog;
 /// bucket_setting       bucket with settings, as one JSON document
 /// object               S3 object, with its headers and parts. A part is a list of ranges of extents.
 /// object_version       noncurrent version or delete marker
-/// version_lock         version in compliance mode, with its lock records and whether one is pending
+/// version_lock         version in compliance mode, with its lock records and whether a record still has to be written
 /// upload               multipart upload in progress
 /// part                 part that has arrived
 /// extent               run of bytes, with its references, its encrypted key, and either the bytes or their place in a blob
 /// blob                 blob object that S3 owns, with its live bytes, its encoding and its merge count
 /// change               change since the last snapshot, written by triggers
-/// state                the whole database
+/// state                the catalog itself. The only row holds its owner, the last row id and the last snapshot's number.
 /// migration            applied migration
 /// </code>
 /// <para>

@@ -21,8 +21,8 @@ internal static class DeletableBlobs
     public const string CreateIndex = $"CREATE INDEX {Index} ON blob (blob_id) WHERE {MayNeedBytes}";
 
     /// <summary>
-    /// Sets the <c>moved</c> column of each unused blob whose files may have moved to another blob since the last snapshot. Earlier
-    /// releases did not always set this column.
+    /// The <c>moved</c> flag protects a blob whose files have moved elsewhere, because the last snapshot still looks for them in that blob.
+    /// Earlier releases did not always set the flag. This statement sets it on every unused blob that may need it.
     /// </summary>
     public const string MarkUnknownMoves = $"""
         UPDATE blob SET moved = 1 WHERE {BlobTable.IsDead} AND id IN (SELECT row_id FROM change) AND EXISTS (
@@ -39,7 +39,10 @@ internal static class DeletableBlobs
     // Matches a lost blob object whose files have been stored again since the last snapshot.
     private const string IsJustRescued = $"t.state = {Gone} AND t.purge_at IS NOT NULL AND t.id IN (SELECT row_id FROM change)";
 
-    /// <summary>Returns whether any unused blob is marked as <c>released</c>. The last snapshot may still need such a blob.</summary>
+    /// <summary>
+    /// Returns whether any unused blob is <c>released</c>, which means that it can be deleted without a grace period. The last snapshot may
+    /// still need that blob.
+    /// </summary>
     public static async Task<bool> HasReleasedBlobAsync(this SqlSession db) =>
         await db.NumberAsync($"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 LIMIT 1") != 0;
 
@@ -89,8 +92,8 @@ internal static class DeletableBlobs
             """,
             blobs, db.Now);
 
-        // Detach the empty blobs from their bucket, so that snapshots ignore them. These blobs are checked again after every grace period,
-        // and each check updates their rows. Those updates must not trigger new snapshots.
+        // An empty blob's row is updated again after every grace period, and that must not trigger a new snapshot each time. Snapshots
+        // ignore blobs that have no bucket, so clear the bucket.
         db.Execute($"UPDATE blob SET bucket = {BlobTable.NoBucket} WHERE id {db.InList} AND live = 0", blobs);
     }
 

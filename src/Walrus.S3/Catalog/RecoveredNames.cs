@@ -3,8 +3,8 @@ using Walrus.Core.Files;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// The file to which <c>walrus restore --from-disks</c> writes the recovered log of changes to S3's catalog. The server loads the file at
-/// its next start. The file is empty if no disk had a log.
+/// A file that carries S3's recovered catalog from <c>walrus restore --from-disks</c> to the server's next start. It holds the catalog's
+/// change log, as found on the disks. The file is empty if no disk had a log.
 /// </summary>
 /// <param name="folder">S3's folder.</param>
 internal sealed class RecoveredNames(string folder)

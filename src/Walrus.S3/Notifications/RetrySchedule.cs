@@ -67,9 +67,10 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
         Failure last = _failures.GetValueOrDefault(sequence) ?? new(Attempts: 0, Rejections: 0, _accepted, RetriesAt: default, false);
         if (!isTargetWorking && !attempt.RejectsEvent)
         {
-            // Pause all retries. Pause new events only if this event has failed for the first time and the target seems to be down. A
-            // repeated failure may be caused by the event itself.
             _ofRetries = Extend(_ofRetries, attempt);
+
+            // If the target seems to be down, pause new events as well as retries. Only an event's first failure counts as evidence,
+            // because an event that keeps failing may itself be the problem.
             _ofTarget = attempt.IsOutage && last.Attempts == 0 ? Extend(_ofTarget, attempt) : _ofTarget;
         }
 

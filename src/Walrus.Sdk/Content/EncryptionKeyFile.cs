@@ -22,7 +22,8 @@ internal static partial class EncryptionKeyFile
         if (Hex().IsMatch(joined))
             return Convert.FromHexString(joined[^(2 * KeyBytes)..]);
 
-        // Ignore white space only if the text ends with '='. Otherwise a passphrase of several words could be mistaken for a key.
+        // A long passphrase can look like Base64 once its spaces are removed. So allow white space inside the text only if it ends with
+        // Base64's padding, '='.
         string padded = joined.EndsWith('=') ? joined : $"{text}=";
         return Base64().IsMatch(padded) ? Convert.FromBase64String(padded.Replace('-', '+').Replace('_', '/')) : null;
     }

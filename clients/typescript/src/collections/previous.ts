@@ -60,8 +60,8 @@ function findEncoding(packs: readonly Holding[]): BlobEncoding | undefined {
 }
 
 /**
- * Returns the packs that already have the right encoding. That is `full` for packs that hold manifest pages, and the `encoding` argument
- * for all others.
+ * Returns the packs that already have the right encoding. A pack that holds manifest pages must be `full`. Any other pack must match
+ * `encoding`.
  */
 function inEncoding(packs: readonly Holding[], root: Root, encoding: BlobEncoding): Holding[] {
   const ofPages = new Set(root.pages.flatMap(({ content }) => (content instanceof Uint8Array ? [] : [content.blobId])));

@@ -110,7 +110,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         if (!original.Bytes.Span.SequenceEqual(last.Bytes.Span))
             return false;
 
-        // Equal last records do not prove that the journals match, because two different journals can end with the same clock change. So
+        // The record compared above may only say that the clock was moved, and two different journals can contain the same such record. So
         // also check that the ledger contains the copy's last block.
         return await JournalBlocks.FindLastAsync(copy, cancellationToken) is not { Header: var block }
             || (await JournalBlocks.FindAsync(source.Journal, block.Height, cancellationToken))?.Header == block;

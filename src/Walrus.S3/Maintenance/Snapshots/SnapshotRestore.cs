@@ -11,8 +11,8 @@ internal sealed class SnapshotRestore(
     CatalogSnapshots snapshots)
 {
     /// <summary>
-    /// The number of row ids to skip after loading a snapshot. Object versions that are newer than the snapshot can be recovered if they
-    /// are locked. They keep their ids, so new rows must not use those ids.
+    /// The number of row ids to skip after loading a snapshot. A version in compliance mode can be recovered later with its original id,
+    /// even if it was written after the snapshot. The gap keeps new rows from taking that id.
     /// </summary>
     public const long IdsSinceSnapshot = 1L << 32;
 

@@ -55,8 +55,8 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
         await TestBucket.CreateAsync(_network, "other");
         await ResetAsync();
 
-        // Keep only the requests that the server routes to an S3 operation. When signed with an unknown key, these requests fail with 403.
-        // All others fail with a different status, before the signature is checked.
+        // Find out which candidates are real S3 operations, by sending each with an unknown key. A real operation reaches the signature
+        // check and gets 403. Anything else fails earlier, with another status.
         TestBucket stranger = _root with { Key = new S3Credentials("unknown", "unknown") };
         List<Call> routed = [];
         foreach (Call call in ListCandidates())

@@ -12,7 +12,7 @@ public sealed class UnequalVotesTests
         SimulatedDisk[] disks = server.AddDisks("a", "b", "c", "d", "e", "f");
         double voteForOneDisk = 0.9 * disks[0].Size;
 
-        // The nodes must vote for different capacities, because a node with three shards gets two disks and the other nodes get one each.
+        // A node with three shards gets two disks, and the other nodes get one. So expect it to vote for twice their capacity.
         await server.RestartAsync(disks);
         NetworkStatusBody status = await server.Gateway.WaitForAsync(
             "each node has voted for its own disks",

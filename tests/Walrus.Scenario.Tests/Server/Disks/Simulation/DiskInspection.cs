@@ -52,10 +52,7 @@ internal sealed class DiskInspection
         return intact.ToLookup(static sliver => sliver.Key.Blob);
     }
 
-    /// <summary>
-    /// Lists a store's intact primary slivers. Slivers on bad sectors count as intact until the server has tried to read a bad sector,
-    /// because it cannot know about the damage before then.
-    /// </summary>
+    /// <summary>Lists a store's intact primary slivers.</summary>
     private static async Task<SliverKey[]> ReadStoreAsync(string folder, SimulatedSectors sectors)
     {
         DeviceFaultRates readOnly = new(seed: 0) { ReadOnly = true };
@@ -65,6 +62,8 @@ internal sealed class DiskInspection
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, indexFolder: null);
         IEnumerable<SliverKey> held = store.ListBlobs(null, int.MaxValue).Where(store.ContainsMetadata).SelectMany(store.ListSlivers);
         SliverKey[] keys = [.. held.Where(static key => key.Axis == Axis.Primary)];
+
+        // The server cannot repair damage that it has not seen. So ignore the bad sectors until it has tried to read one.
         hasBadSectors = sectors.WereMet;
         using StoredSlivers slivers = await store.ReadSliversAsync(keys);
         return [.. keys.Where((_, index) => slivers.TryGet(index, out ReadOnlyMemory<byte> _))];

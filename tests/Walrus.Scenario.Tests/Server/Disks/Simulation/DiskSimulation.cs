@@ -368,10 +368,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
 
     /// <summary>
     /// Starts converting the buckets to the other encoding. Returns without waiting, so that later scenarios interrupt the conversion.
-    /// Converting deletes blobs that an earlier scenario's backup needs, so any unused backup is restored first.
     /// </summary>
     private async Task ConvertAsync()
     {
+        // This is the last chance to restore an earlier backup, because converting deletes the blobs that it needs.
         await RestoreAnyBackupAsync();
         await _users.SwapEncodingsAsync();
     }

@@ -198,16 +198,15 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
         return response;
     }
 
-    /// <summary>
-    /// Returns whether an upload was rejected for lack of space after <c>FillAsync</c> deliberately filled the network. Returns false if
-    /// the network's capacity has shrunk since then.
-    /// </summary>
+    /// <summary>Returns whether an upload failed only because <c>FillAsync</c> has deliberately filled the network.</summary>
     private async Task<bool> IsSoldOutAsync(Response response)
     {
         string refusal = $"{response}";
         if (!HasFilled || !(refusal.Contains("QuotaExceeded") || refusal.Contains("EStorageExceeded")))
             return false;
         CapacityBody capacity = (await site.GetStatusAsync()).Capacity;
+
+        // The refusal is a real failure if the network has lost capacity since it was filled, or if it is not nearly full.
         return (ulong)capacity.TotalBytes >= _capacityWhenFilled * 0.97 && (ulong)capacity.UsedBytes >= (ulong)capacity.TotalBytes * 0.9;
     }
 
