@@ -26,8 +26,8 @@ public sealed partial class LedgerMachine
         IsActive(feature) || ScheduledChanges.Any(adopted => adopted.Change == new GovernedChange.Activate(feature));
 
     /// <summary>
-    /// Returns the default features of a new network that this network has not adopted yet. If this network has adopted
-    /// <see cref="Feature.OpenNetwork"/>, the defaults for a production network apply.
+    /// Returns the features that this network has not adopted, but would have by default if it were founded today. Production networks have
+    /// their own defaults. A network counts as production if it has adopted <see cref="Feature.OpenNetwork"/>.
     /// </summary>
     internal IReadOnlyList<Feature> MissingRules() =>
         [.. Features.NewRulesFor(_state.OrdersByCommittee, HasAdopted(Feature.OpenNetwork)).Where(feature => !HasAdopted(feature))];

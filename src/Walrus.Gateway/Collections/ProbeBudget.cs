@@ -16,9 +16,8 @@ internal sealed class ProbeBudget(TimeProvider time)
     private long _skippedAt;
 
     /// <summary>
-    /// Charges a client for probing blobs. Returns false if the budget that all clients share is used up. The caller must then answer the
-    /// request without probing. Publishing depends on these requests, so rejecting them would let anyone block publishing by using up the
-    /// budget.
+    /// Charges the probes to the client's own budget, and then to a budget that all clients share. Returns false if the shared budget is
+    /// used up. The caller must then answer without probing.
     /// </summary>
     /// <exception cref="RefusalException">The client has used up its own budget.</exception>
     public async Task<bool> TryPayAsync(IPAddress? client, int blobs, CancellationToken cancellationToken)
@@ -28,6 +27,7 @@ internal sealed class ProbeBudget(TimeProvider time)
         if (await _allClients.TryPayAsync(client: null, blobs, cancellationToken))
             return true;
 
+        // Do not throw here, because publishing needs an answer. Otherwise anyone could block publishing by using up the shared budget.
         Volatile.Write(ref _skippedAt, time.GetTimestamp());
         return false;
     }

@@ -46,7 +46,8 @@ internal static class DiskServices
 
     private static DiskReport ReportOn(ProcessDisks disks, RebuildMonitor rebuilds, IDiskHardware hardware)
     {
-        // An existing store's folder may be a symbolic link to another disk, so look up its real mount. New stores are never links.
+        // Remember each store's real mount, because its folder may be a symbolic link to another disk. Stores that are created later are
+        // never links, so they use their disk's mount.
         ConditionalWeakTable<DiskStore, Mount> mounts = [];
         foreach (DiskTenant tenant in disks.All.SelectMany(static disk => disk.Tenants))
             mounts.Add(tenant.Part, hardware.FindMount(tenant.Part.Folder));

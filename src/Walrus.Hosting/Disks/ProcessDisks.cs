@@ -160,21 +160,19 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         return true;
     }
 
-    /// <summary>
-    /// Records a node's condition, unless the condition describes a store that has since been replaced. Call <see cref="Save"/> to persist
-    /// the record.
-    /// </summary>
+    /// <summary>Records how many shards a node has, and whether it lacks slivers. Call <see cref="Save"/> to persist the record.</summary>
     public void RecordNode(string node, NodeCondition condition)
     {
         lock (_lock)
         {
+            // The condition is out of date if the node's store was replaced after the condition was read.
             if (_stores[node].StoreId != condition.Store)
                 return;
             _record.Shards[node] = condition.Owned + condition.Outgoing;
             _record.Healing = condition.LacksSlivers ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
 
-            // Keep the node marked as rebuilding until it has no shards left to transfer to other nodes. The data of those shards was lost
-            // along with the rest of its store.
+            // A node that lost its store also lost the data of its outgoing shards. Keep it marked as rebuilding until those shards have
+            // left, so that they are not counted as intact.
             if (condition is { LacksSlivers: false, Outgoing: 0 })
                 _record.Rebuilding = [.. _record.Rebuilding.Except([node])];
         }

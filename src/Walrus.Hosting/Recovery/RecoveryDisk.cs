@@ -44,16 +44,15 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
             throw new IOException($"Another disk is mounted at {folder}.");
     }
 
-    /// <summary>
-    /// Throws if the given number of bytes does not fit on the disk. Each disk has a reserve of free space that new blobs may not use.
-    /// Recovery copies must always leave half of that reserve free, because deleting blobs needs space.
-    /// </summary>
+    /// <summary>Throws if the given number of bytes does not fit on the disk.</summary>
     /// <param name="mayUseReserve">
-    /// Whether the other half of the reserve may be used. Pass true when updating the journal or S3 catalog of an existing copy.
+    /// Whether the write may use part of the disk's reserve, the free space that is closed to new blobs. Pass true when updating the
+    /// journal or S3 catalog of an existing copy.
     /// </param>
     public void RequireRoom(long bytes, bool mayUseReserve)
     {
         DiskSpace space = hardware.Measure(folder);
+        // Always leave at least half of the reserve free, because deleting blobs needs space.
         long room = mayUseReserve ? (space.Room + space.Free) / 2 : space.Room - space.Total / 100;
         if (bytes > room)
             throw new IOException($"{folder} is too full.");

@@ -4,9 +4,9 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.S3;
 
 /// <summary>
-/// A marker file that stops S3 from packing, merging and converting blobs after a start with <c>--disks-were-replaced</c>. This protects
-/// the data if the operator has mounted the wrong disks. The file is removed once the nodes have recovered every blob. If the old disks are
-/// permanently lost, the operator can delete the file to let S3 continue.
+/// A marker file that stops S3 from packing, merging and converting blobs after a start with <c>--disks-were-replaced</c>. The new disks
+/// may be the wrong ones, and data moved onto them could be lost when the right ones return. The file is removed once the nodes have
+/// recovered every blob. If the old disks are permanently lost, the operator can delete the file to let S3 continue.
 /// </summary>
 internal sealed class ReplacementNote(ServerOptions options)
 {

@@ -117,8 +117,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             throw new OptionException($"There is no folder {missing}. {advice}");
         }
 
-        // A disk is probably not mounted if another disk's mount point lies within its file system. For example, an unmounted /mnt/disk3 is
-        // an ordinary folder on the file system of /mnt, which also contains the mount point /mnt/disk1.
+        // Look for a disk that the operator forgot to mount. For example, if /mnt/disk1 is a mount point but /mnt/disk3 is just a folder on
+        // the file system of /mnt, then disk3 is probably not mounted.
         Mount[] mounts = Array.ConvertAll(disks, Mount.Of);
         foreach ((string disk, Mount mount) in disks.Zip(mounts))
         {
@@ -157,8 +157,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
-        // Check the mounts only for a new server, which has neither saved settings nor a recovery copy. A server with only a recovery copy
-        // has lost its data folder. A later check reports that loss with better advice.
+        // Check the mounts only for a new server. A recovery copy without saved settings means that an old server lost its data folder.
+        // A later check reports that loss with better advice.
         if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)

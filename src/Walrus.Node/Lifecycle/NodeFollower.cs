@@ -101,9 +101,9 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Returns true if the node may report that it is ready for the epoch, even though its new shards do not fit on its disk. Those shards
-    /// can be reassigned only after the epoch ends, and the epoch might never end without the report. Always returns false in a network of
-    /// independent operators, because they rely on truthful reports.
+    /// Returns whether a node with no room for its new shards may report that it is ready anyway. This avoids a deadlock: the epoch may
+    /// need the report in order to end, and the shards cannot be reassigned until it ends. Independent operators rely on truthful reports,
+    /// so their nodes never do this.
     /// </summary>
     private bool MayAttestWithoutGainedShards() => _repair.CannotTakeGainedShards && !HasOtherStore() && !replica.OrdersByCommittee;
 

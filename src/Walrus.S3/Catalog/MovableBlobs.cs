@@ -50,8 +50,8 @@ internal static class MovableBlobs
         db.Execute($"UPDATE blob SET touched = $2 WHERE id {db.InList} AND live > 0", blobs, db.Now);
 
     /// <summary>
-    /// Sets the <c>moved</c> flag on the blobs that hold these extents, before the extents move to other blobs. The flag protects the old
-    /// blobs from early deletion, because the last snapshot still needs them.
+    /// Sets the <c>moved</c> flag on the blobs that these extents are about to leave. The last catalog snapshot still points to those
+    /// blobs. The flag stops S3 from deleting them to make room for the next snapshot.
     /// </summary>
     public static async Task MarkMovedAsync(this SqlSession db, long[] extents)
     {

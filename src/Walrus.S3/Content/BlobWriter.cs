@@ -8,11 +8,15 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
-/// <summary>
-/// Checks that a new blob fits, frees space if necessary, and stores the blob. To free space, <c>UploadWriter</c> moves files through
-/// <c>MoveWriter</c>, which may take a snapshot through <c>CatalogSnapshots</c>. That last subclass frees space only by deleting blobs, so
-/// the calls cannot recurse.
-/// </summary>
+/// <summary>Checks that a new blob fits, frees space if necessary, and stores the blob.</summary>
+/// <remarks>
+/// Freeing space may itself store a blob. This cannot recurse, because each subclass uses only the ones below it:
+/// <list type="number">
+/// <item><c>UploadWriter</c> may move files to free space.</item>
+/// <item><c>MoveWriter</c> may take a snapshot to free space.</item>
+/// <item><c>CatalogSnapshots</c> frees space by deleting blobs, and stores nothing to do so.</item>
+/// </list>
+/// </remarks>
 internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, CompactStores compact)
 {
     // Several attempts may be needed, because other processes can take the space that was freed for this write.

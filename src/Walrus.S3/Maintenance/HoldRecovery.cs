@@ -65,8 +65,8 @@ internal sealed partial class HoldRecovery(
     }
 
     /// <summary>
-    /// Protects the backups that are newer than a restored catalog. S3 might otherwise delete blobs that these backups need, so this method
-    /// adds the blobs at risk to each backup's hold.
+    /// Extends the holds of newer backups to the blobs that S3 might delete after a restore. The restored catalog is older than those
+    /// backups, so a blob that looks unused may still be needed by one of them.
     /// </summary>
     private async Task WidenAsync(long firstHold, CancellationToken cancellationToken)
     {

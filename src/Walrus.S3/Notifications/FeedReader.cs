@@ -4,13 +4,11 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Notifications;
 
-/// <summary>
-/// A page of consecutive events that all listeners in a process share. Each page looks up buckets and access keys after its events have
-/// been read, and caches them only for itself. As a result, a listener never receives an event that happened after its permission was
-/// revoked.
-/// </summary>
+/// <summary>A page of consecutive events that all listeners in a process share.</summary>
 internal sealed class FeedPage(CatalogDatabase catalog)
 {
+    // Each page has its own caches, so permissions are always read after the page's events. With a shared cache, a listener could still
+    // receive new events after its permission was revoked.
     private readonly ConcurrentDictionary<long, Lazy<Task<Bucket?>>> _buckets = [];
     private readonly ConcurrentDictionary<string, Lazy<Task<Lookup>>> _keys = [];
 

@@ -14,8 +14,8 @@ const PACKS_AT_ONCE = 3;
 export const LAST_PUBLISHED = 'collection';
 
 /**
- * The key under which the journal records which encoding the last published collection used. The network cannot always supply this
- * information, because the collection's blobs may be gone.
+ * The journal key for the encoding of the last published collection. Asking the network is not enough, because that collection's blobs may
+ * be gone.
  */
 export const LAST_ENCODING = 'encoding';
 

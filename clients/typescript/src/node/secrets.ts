@@ -23,12 +23,10 @@ export function refusingKeys(source: ContentSource, path: string): ContentSource
   return { ...source, read };
 }
 
-/**
- * Detects an encryption key. Only `*.key` files are checked, because a key looks the same as a hash. A file of 32 printable bytes counts as
- * text, because a random key almost always contains an unprintable byte.
- */
+/** Detects an encryption key. Only `*.key` files are checked, because a key looks the same as a hash. */
 function isEncryptionKey(path: string, content: Uint8Array): boolean {
   if (!/\.key$/i.test(path)) return false;
+  // parseKeyFile accepts any 32 bytes as a raw key. Rule out ordinary text of that length: a random key is almost never all printable.
   const isShortText = content.length === KEY_SIZE && /^[ -~\r\n]*$/.test(String.fromCharCode(...content));
   return !isShortText && parseKeyFile(content) !== undefined;
 }

@@ -34,7 +34,7 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
     /// <summary>Whether the copy's disk works and the copy lags the ledger by at most <c>MaxLag</c>.</summary>
     public bool IsRecent => disk.Works && _reached is { } point && _time.GetElapsedTime(point.Timestamp) <= source.Limits.MaxLag;
 
-    /// <summary>Whether <c>IsRecent</c> is true and the copy also includes S3's catalog, if the server has one.</summary>
+    /// <summary>Whether the copy is both recent and complete. A complete copy includes S3's catalog, if the server has one.</summary>
     public bool IsCurrent => IsRecent && _reached is { IsComplete: true };
 
     /// <summary>Whether the copy has lagged for so long that a new copy should be started on another disk.</summary>

@@ -64,8 +64,8 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
     public async Task<bool> RebuildAsync(BlobId blob, IColumnDecode decode, HashSet<ObjectId> incompleteNodes, BoundedWork work)
     {
-        // First try to decode only the columns that must be rebuilt. The input needs no verification, because each decoded column is
-        // checked against its Merkle root. A match proves that the column is correct, but not that the whole blob is consistent.
+        // Try the fast path first: decode only the lost columns, from unverified input. This is safe, because each result is checked
+        // against its Merkle root. Only DecodeAllAsync can tell whether the whole blob is consistent.
         bool isInconsistent = FindVerdict(blob) == CompactVerdict.Inconsistent;
         if (isInconsistent || !await decode.TryDecodeWantedAsync(reading.For(blob), incompleteNodes, work))
             return await DecodeAllAsync(blob, decode, incompleteNodes, work);

@@ -27,7 +27,7 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
     public string? Failure => _status.Failure;
 
     /// <summary>
-    /// Runs a job without adding it to a job registry. A public job class calls this method when an application hosts that class as a
+    /// Runs a job without a job registry. This lets an application host a public job, such as <c>CheckpointKeeper</c>, as an ordinary
     /// background service.
     /// </summary>
     public static async Task RunAloneAsync(IJob job, LedgerReplica replica, TimeProvider time, ILogger logger, CancellationToken stopping)

@@ -15,8 +15,8 @@ internal sealed record Deadlines(int Stretch)
     public TimeSpan OutageProbe => TimeSpan.FromMilliseconds(250) * Stretch;
 
     /// <summary>
-    /// How long an upload or its <c>BlobGrain</c> waits for the local replica to catch up. The two may run in different processes, so one
-    /// may refer to a block that the other has not seen yet.
+    /// How long to wait for the local replica to reach a block that another process has already seen. This wait occurs when an upload and
+    /// its <c>BlobGrain</c> run in different processes.
     /// </summary>
     public TimeSpan KnownBlock => TimeSpan.FromSeconds(2) * Stretch;
 

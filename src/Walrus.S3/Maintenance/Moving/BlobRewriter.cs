@@ -90,8 +90,8 @@ internal sealed class BlobRewriter(
         SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
         if (!budget.Fits(DemandOf([smallest])) && budget.FindShortage(DemandOf([largest]).Plus(budget.FullSnapshot)) is { } shortage)
         {
-            // Ask the user to delete an extra two blobs' worth of objects. Objects that were uploaded one after another fill a series of
-            // blobs. The first and last of those blobs may also hold other objects, so they may not be freed.
+            // Deleting consecutive uploads empties a run of blobs, but the first and the last blob may still hold other objects. Add the
+            // size of two blobs to make up for them.
             string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, largest.Encoding) + 2 * largest.Live);
             return $"Deleted objects share blobs with others, and freeing them needs {shortage} over all nodes. Add that much, or delete "
                 + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();
@@ -138,8 +138,8 @@ internal sealed class BlobRewriter(
     }
 
     /// <summary>
-    /// Chooses the blobs to merge into one new blob. Starts with the first candidate that there is enough free space to rewrite. Then adds
-    /// every compatible candidate whose files still fit.
+    /// Chooses the blobs to merge into one new blob. Takes the candidates in order. Skips a candidate if it is incompatible with those
+    /// already chosen, or if there is no room for its files.
     /// </summary>
     private async Task<List<SparseBlob>> ChooseAsync(List<SparseBlob> candidates, CancellationToken cancellationToken)
     {
