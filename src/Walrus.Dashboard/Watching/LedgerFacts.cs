@@ -70,7 +70,7 @@ public sealed record LedgerFacts
 
     internal bool HasCompactBlobs { get; init; }
 
-    /// <summary>Whether the ledger has the rule that a failing member keeps its shards until they can be moved safely.</summary>
+    /// <summary>Whether this network lets a failing node keep its shards until other nodes can safely take them over.</summary>
     internal bool KeepsShards { get; init; }
 
     /// <summary>For each registered node, whether it keeps its shards, is about to lose them, or has none.</summary>
@@ -181,8 +181,7 @@ public sealed record LedgerFacts
 /// <summary>The ledger's record of a storage node.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Stake">
-/// The FROST that will be staked with the node when the next committee is chosen. A node that is barred from that committee still reports
-/// its stake.
+/// The node's expected stake, in FROST, when the next committee is chosen. It is set even if the node is barred from that committee.
 /// </param>
 /// <param name="Pool">The node's staking pool, with its stake and rewards.</param>
 public sealed record NodeFacts(StorageNode Node, ulong Stake, PoolView Pool)

@@ -59,8 +59,8 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
     }
 
     /// <summary>
-    /// Adds a snapshot to the archive, or returns false if the snapshot is unusable. An unusable snapshot leaves an incomplete entry
-    /// behind, but the archive is still valid.
+    /// Adds a snapshot to the archive, or returns false if the snapshot is unusable. A failed attempt leaves an incomplete entry in the
+    /// archive. That is harmless, because a restore reads only the snapshot that the manifest names.
     /// </summary>
     private Task<bool> TryAddAsync(SavedSnapshot snapshot, ILedgerJournal journal, CancellationToken cancellationToken) =>
         archive.AddAsync(SnapshotEntry(snapshot.Position), async entry =>

@@ -5,8 +5,8 @@ using Walrus.Hosting.Recovery.Copies;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>The verified parts that a restore takes from the disks.</summary>
-/// <param name="Names">The recovery copy to take S3's catalog from, or null. The newest catalog that matches the ledger is used.</param>
-/// <param name="PassedOver">The damaged copies that are ahead of the chosen ledger.</param>
+/// <param name="Names">The copy with the newest intact S3 catalog that matches the chosen ledger. Null if there is none.</param>
+/// <param name="PassedOver">The copies that have a longer journal than the chosen one, but were rejected as damaged.</param>
 internal sealed record SelectedCopies(StoredCopy Ledger, StoredCopy? Names, SavedState State, List<StoredCopy> PassedOver);
 
 /// <summary>Verifies one network's recovery copies, and chooses the valid copy with the longest journal. Changes nothing.</summary>

@@ -42,9 +42,9 @@ internal sealed class Relay
                 bool startsEarly = latest is not null && ((mayOverlap && isCompact) || await latest.NearsEndAsync());
                 using Permit? permit = startsEarly ? TryTakePermit() : null;
 
-                // Load two compact blobs at a time, so that one is fetched while the other is decoded. The first blob is an exception,
-                // because it arrives sooner if it loads alone. A blob with the full encoding also loads mostly alone, because a second blob
-                // would compete with it for memory.
+                // Load two compact blobs at a time, so that one is fetched while the other is decoded. Otherwise, a blob starts only when
+                // the previous one is nearly sent, because blobs with the full encoding would compete for memory. The second blob always
+                // waits like this, so that the first one arrives sooner.
                 mayOverlap = isCompact && latest is not null;
                 if (permit is null)
                     await before;

@@ -38,18 +38,19 @@ internal sealed class BlobDeleter(
     }
 
     /// <summary>
-    /// Deletes a batch of unreferenced blobs from any bucket, but keeps those that the last snapshot needs. Blobs marked as <c>released</c>
-    /// can be deleted immediately. Other blobs are kept for a grace period, because an unfinished upload may still need them.
+    /// Deletes a batch of unused blobs from any bucket, except those that the last snapshot needs. An unused blob normally gets a grace
+    /// period, because an unfinished upload may still need it. A blob that is marked as <c>released</c>, for example because its files were
+    /// deleted, gets no grace period.
     /// </summary>
     public Task<int> DeleteReleasedAsync(CancellationToken cancellationToken) =>
         DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
 
     /// <summary>
-    /// Deletes the blobs of deleted objects, even if the last snapshot refers to them. This is the last resort when a new snapshot does not
-    /// fit. Does nothing if the catalog's schema is older than release 1.3, because such a catalog does not record why a blob became
-    /// unused.
+    /// Deletes the blobs of deleted S3 objects, even if the last snapshot refers to them. This is the last resort when the network has no
+    /// space for a new snapshot.
     /// </summary>
     public async Task<int> GiveUpDeletedObjectsAsync(CancellationToken cancellationToken) =>
+        // A schema from before release 1.3 cannot tell whether a blob's files were deleted or only moved to another blob.
         catalog.IsUpgraded ? await DeleteAsync(static db => db.FindBlobsOfDeletedFilesAsync(BlobsPerBatch), cancellationToken) : 0;
 
     /// <summary>Deletes a batch of blobs. The account keeps their reservations for later uploads.</summary>
@@ -95,8 +96,8 @@ internal sealed class BlobDeleter(
         if (blob.HasFiles || blob.IsHeld || snapshot.Contains(blob.Object))
             return true;
 
-        // If the blob's bytes are still needed, keep this blob object unless another one on the ledger pays for them. The catalog may list
-        // other blob objects that were lost when the ledger was restored.
+        // Two blob objects can pay for the same bytes. If those bytes are needed, this object may be deleted only if the other one (the
+        // keeper) exists. Check that on the ledger, because after a ledger restore the catalog may list objects that no longer exist.
         bool isKeptByAnother = blob.Keeper is { } keeper && account.Holds(keeper);
         return blob.IsNeededByBlobId && account.Holds(blob.Object) && !isKeptByAnother;
     }

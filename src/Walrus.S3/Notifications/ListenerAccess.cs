@@ -32,10 +32,9 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
         return subscription.FindRefusalAsync(subscription.Question with { Action = action, Bucket = bucket, Context = ListingContext });
     }
 
-    /// <summary>
-    /// Returns whether the access key has been deleted. Always returns false for keys from the configuration, which have no creation time.
-    /// </summary>
+    /// <summary>Returns whether the access key has been deleted. A key from the configuration never counts as deleted.</summary>
     public async Task<bool> IsKeyDeletedAsync(FeedPage page) =>
+        // Compare creation times, because a new key may reuse a deleted key's id. Keys from the configuration have no creation time.
         subscription.Key.Created is { } created && (await page.FindKeyAsync(subscription.Key.AccessKey))?.Created != created;
 
     public async Task<Visibility> FindVisibilityAsync(Bucket bucket)

@@ -70,15 +70,13 @@ internal sealed partial class NameRecovery(
         _names.Delete();
     }
 
-    /// <summary>
-    /// Writes the catalog's rows to a file: first the snapshot on which the recovered log is based, and then the log's changes. If the
-    /// newest snapshot is more recent than the log, writes only the newest snapshot.
-    /// </summary>
+    /// <summary>Writes the catalog's rows to a file: first the recovered log's base snapshot, and then the changes in the log.</summary>
     private async Task CollectAsync(FileStream rows, CancellationToken cancellationToken)
     {
         await using FileStream log = File.OpenRead(_names.FileName);
         NameLogSummary? steps = NameLog.Unseal(log, setup.Key, Stream.Null);
         SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
+        // If a snapshot was taken after the log's last step, the log is outdated. Use only that snapshot.
         if (newest is not null && (steps is null || steps.LastSnapshot < newest.Label.Number))
         {
             await reader.DownloadAsync(newest, rows, cancellationToken);

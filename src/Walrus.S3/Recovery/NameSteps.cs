@@ -61,8 +61,8 @@ internal sealed class NameSteps(
 
         db.AllowLongStatements();
         long lastSnapshot = Math.Max(newest, state.Number);
-        // Start a new log if the database may have reset its change ids. A remote database can reset them when it switches servers, so
-        // treat every error as a possible switch.
+        // Start a new log if the change ids may have been reset. A failover of a remote database can reset them. Any error from such a
+        // database could be a failover, so each error starts a new log.
         Numbering numbering = new(state.Head, await db.ReadLoadStampAsync(engine), engine.IsRemote ? catalog.Failures : 0);
         if (numbering != _numbering)
             await StartLogAsync(db, folder, state.Head, lastSnapshot, cancellationToken);
@@ -73,7 +73,8 @@ internal sealed class NameSteps(
     }
 
     /// <summary>
-    /// Runs the transaction's first query. All later queries in the transaction see the catalog as it was at this moment.
+    /// Runs the transaction's first query, which freezes the transaction's view of the catalog. Returns the ledger position and the
+    /// snapshot state at that moment. Returns null if the ledger advanced during the query.
     /// </summary>
     private async Task<(LedgerPlace, SnapshotState)?> TryBeginAsync(SqlSession db, CancellationToken cancellationToken)
     {

@@ -329,9 +329,9 @@ internal sealed class Publication
         if (IsUsable() && IsReadable(holding))
             return id;
 
-        // The idempotency key is derived from the content. A repeated upload therefore reuses the existing blob object and costs nothing,
-        // even if the nodes have lost the data. If that object fails IsUsable, add a suffix to the key so that the gateway creates a new
-        // object.
+        // The same content gets the same idempotency key, so the gateway reuses the existing blob object. This makes it free to resend data
+        // that the nodes have lost. But the existing object may be unsuitable, for example deletable when it must be permanent. The suffix
+        // then changes the key, so that the gateway creates a new object.
         string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {

@@ -20,9 +20,8 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     }
 
     /// <summary>
-    /// Reads an entry whose header is damaged. The header is recomputed from the key, location and payload. Returns null if the stored and
-    /// recomputed headers differ in more than one byte. A one-byte difference is safe to accept, because a damaged payload would change
-    /// several checksum bytes.
+    /// Reads an entry whose header is damaged, and rebuilds the header from the key, location and payload. Returns null if the payload may
+    /// be damaged too.
     /// </summary>
     public static async ValueTask<RecordCopy?> SalvageAsync(LogSegment segment, EntryKey key, LogLocation location, uint seed)
     {
@@ -36,6 +35,8 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
             byte[] expected = new byte[location.HeaderLength];
             LogRecords.WriteHeader(expected, put, location, seed);
             LogRecordHeader header = new(LogRecordKind.Put, key, location.Length, put.PayloadChecksum, location.Record, default);
+            // The header contains the payload's checksum, so a damaged payload would make the rebuilt header differ from the stored one in
+            // several bytes. If only one byte differs, the damage is in the stored header.
             int wrong = expected.Where((value, i) => value != bytes.Whole.Span[i]).Count();
             return copy = wrong <= 1 ? new RecordCopy(header, location, bytes) : null;
         }

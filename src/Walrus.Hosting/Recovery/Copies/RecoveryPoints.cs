@@ -10,7 +10,10 @@ using Walrus.S3.Recovery;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>The state of a server at one moment, as a crash would have left it.</summary>
-/// <param name="NeededPosition">The journal length that a recovery copy needs to be up to date. All later blocks are empty.</param>
+/// <param name="NeededPosition">
+/// A recovery copy counts as up to date once its journal reaches this position. It can be earlier than <c>Place</c>, because a copy does
+/// not need the empty blocks at the journal's end.
+/// </param>
 /// <param name="Timestamp">The time at which the point was taken, on the monotonic clock.</param>
 /// <param name="Names">The log of changes to S3's catalog, or null to leave the catalog in each copy unchanged.</param>
 /// <param name="IsComplete">True if S3's catalog was read, or if there is no catalog to copy.</param>
@@ -39,11 +42,7 @@ internal sealed class RecoveryPoints(
     private bool HasNames => parts.S3 is not null && !options.IsCluster
         && (services.GetRequiredService<ISqlEngine>().MayExist || services.GetRequiredService<BlobAccount>().WasUsed);
 
-    /// <summary>
-    /// Captures the ledger and S3's catalog. If the catalog cannot be read, returns null, because the previously captured catalog may refer
-    /// to blobs that the current ledger has deleted. The ledger is captured alone only if the failure persists, or if S3 has been
-    /// unavailable since startup.
-    /// </summary>
+    /// <summary>Captures the ledger and S3's catalog. Returns null while it is waiting for an unreadable catalog to recover.</summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {
         long timestamp = _time.GetTimestamp();
@@ -59,8 +58,9 @@ internal sealed class RecoveryPoints(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             NamesFailure = $"S3's names cannot be copied. {failure.Message}";
-            // It is safe to copy the ledger without S3's database if that database has been unavailable since startup. S3 cannot have
-            // deleted any blobs in that time.
+            // Copying only the ledger is risky: S3 may have deleted blobs that the previously copied catalog still refers to. So first give
+            // the catalog some time to recover. There is no need to wait if the catalog has been unavailable since startup, because then S3
+            // cannot have deleted anything.
             bool mayDelete = _hadNames || failure is not S3Exception;
             if (mayDelete && _time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
                 return null;
@@ -81,7 +81,7 @@ internal sealed class RecoveryPoints(
         return Math.Max(MinLogGrowth, shares.Append(options.Hardware.Measure(options.DataFolder!).Free / 10).Min());
     }
 
-    /// <summary>Returns whether nothing has changed between two ledger positions.</summary>
+    /// <summary>Returns true if the blocks between two positions have no transactions, start no epoch and expire no blobs.</summary>
     private async Task<bool> IsIdleAsync(LedgerPlace from, LedgerPlace to, CancellationToken cancellationToken)
     {
         if (from.Position == to.Position)

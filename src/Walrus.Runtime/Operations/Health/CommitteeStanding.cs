@@ -27,7 +27,10 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
     /// <summary>Whether the node is in the next committee. Until that committee is selected, this is a prediction.</summary>
     public bool IsInNext { get; init; }
 
-    /// <summary>Whether the node is excluded from selection, but keeps its shards because moving them would do harm.</summary>
+    /// <summary>
+    /// Whether the node keeps its shards although it is absent or suspended. This happens if the other nodes cannot safely take the shards,
+    /// for example because they lack space.
+    /// </summary>
     public bool IsKept { get; init; }
 
     /// <summary>Whether the node was excluded because of its own faults.</summary>

@@ -104,8 +104,8 @@ internal sealed class CatalogSnapshots(
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        // Merging reservations can also make space available. The account's reservations are listed in pages, and only the first page
-        // counts as free space. After a merge, reservations from later pages move up to the first.
+        // TidyAsync can make space available too. Uploads see only the first page of the account's list of reservations. Tidying shortens
+        // that list, so more of the reserved space is on the first page.
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 
@@ -187,8 +187,8 @@ internal sealed class CatalogSnapshots(
     }
 
     /// <summary>
-    /// Writes the next snapshot to the file. If the network has no space for that snapshot, tries to replace it with one that holds only
-    /// the new changes. With <c>Scope.Full</c>, the snapshot is never replaced.
+    /// Writes the next snapshot to the file. If the network has no space for it, tries a smaller snapshot that holds only the new changes.
+    /// <c>Scope.Full</c> disables this fallback.
     /// </summary>
     private async Task<(SnapshotState, SnapshotLabel)> WriteWhatFitsAsync(FileStream file, Scope scope, CancellationToken cancellationToken)
     {

@@ -15,8 +15,8 @@ public sealed class BlobDeleterTests(Networks networks)
         TestBucket bucket = await TestBucket.CreateAsync(network);
         await bucket.PutSizesAsync(100_000);
 
-        // Make the catalog refer to a blob object that is not on the ledger. This happens if an object is locked, and the ledger is then
-        // restored from an earlier backup.
+        // Simulate locking a version and then restoring the ledger from an earlier backup. The catalog is left with a blob object id that
+        // the ledger does not know.
         await ChangeRowsAsync(bucket, "UPDATE blob SET object_id = blob_id, locked_epoch = 10 WHERE bucket <> 0");
         await bucket.WaitAsync(minutes: 10);
         await ChangeRowsAsync(bucket, "UPDATE blob SET bucket = (SELECT id FROM bucket) WHERE size = 0");

@@ -5,7 +5,10 @@ namespace Walrus.S3.Tests.Simulation;
 /// <summary>The state of the buckets after a change.</summary>
 /// <param name="Time">A time on the network's clock by which the change was complete.</param>
 /// <param name="Listed">The versions that appear in bucket listings.</param>
-/// <param name="Lost">The listed versions that a restore was allowed to lose, and that <c>walrus s3 verify</c> reported.</param>
+/// <param name="Lost">
+/// The versions that are still listed after a restore, but that <c>walrus s3 verify</c> reports as lost. Versions that the restore must
+/// preserve are never included.
+/// </param>
 /// <param name="Locked">The versions for which the server acknowledged a lock.</param>
 internal sealed record Moment(
     DateTimeOffset Time, ImmutableHashSet<ObjectVersion> Listed, ImmutableHashSet<ObjectVersion> Lost,
