@@ -3,7 +3,9 @@ using Walrus.Client.Text;
 
 namespace Walrus.Client.Json;
 
-/// <summary>Describes how a process could be recovered if its data folder, or its cluster's database, were lost now.</summary>
+/// <summary>
+/// Describes whether a lost data folder or cluster database could be rebuilt from a process's disks, or would need a backup.
+/// </summary>
 internal sealed record RecoveryBody(
     [Description("ready: the disks have the data folder; needs_keys: also a backup of the keys; needs_backup: too few disks; "
         + "behind: no copy is current; cluster: the process copies only the ledger.")]

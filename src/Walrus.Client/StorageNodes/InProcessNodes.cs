@@ -38,8 +38,8 @@ internal interface IInProcessNode
     Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence);
 
     /// <summary>
-    /// Returns the key with which the node signs as a member of the given committee. The caller can then prepare a certificate before the
-    /// node has confirmed the blob.
+    /// Returns the node's signing key for the given committee. If all nodes run in this process, the uploader uses their keys to prepare a
+    /// compact blob's certificate while it waits for their confirmations.
     /// </summary>
     BlsSecretKey? FindKey(CertifyingCommittee committee);
 }

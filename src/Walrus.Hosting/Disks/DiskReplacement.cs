@@ -75,9 +75,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // If a node is in newLosses, a working disk is normally being removed. But if release 1.3 wrote the disk record, a node that is
-        // listed as healing may be on a disk that has already failed. Records from that release are recognized by their lack of shard
-        // counts.
+        // A new loss normally means that the operator is removing a working disk. Records from release 1.3, which have no shard counts,
+        // are an exception: there, the disk of a healing node may have failed earlier.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
 
         // Do not count the shards of nodes that have lost a whole store (Rebuilding). If a working disk is being removed, be stricter, and

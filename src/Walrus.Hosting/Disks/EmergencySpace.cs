@@ -12,10 +12,7 @@ namespace Walrus.Hosting.Disks;
 /// reserve, users could not delete objects to free space, because each deletion must first be written to the ledger and the database.
 /// </summary>
 /// <remarks>
-/// Each disk has two temporary files that hold the space. The first file is released when the disk stays full, so that the ledger can
-/// continue. The other program may fill the freed space, so the second file is released only for a deletion. Both files disappear when the
-/// process exits, which lets a server restart on a full disk. The reserve does not always help: ext4 first uses freed space to refill the
-/// blocks that it keeps for root, and some file systems cannot preallocate space.
+/// Two temporary files on each disk hold the space. They disappear when the process exits, which lets a server restart on a full disk.
 /// </remarks>
 internal sealed partial class EmergencySpace(string[] folders, HealthRegistry health, ILogger<EmergencySpace> logger)
     : IJob, IEmergencySpace, IDisposable
@@ -46,12 +43,16 @@ internal sealed partial class EmergencySpace(string[] folders, HealthRegistry he
             DiskSpace space = Measure(reserve.Folder);
             long halfBytes = Math.Min(MaxHalfBytes, space.Total / HalvesPerDisk);
             reserve.FullChecks = space.Free < NearlyFullBytes ? reserve.FullChecks + 1 : 0;
+            // Release one file, so that the ledger can continue. Keep the second for a deletion, because the other program may fill the
+            // freed space.
             if (reserve is { FullChecks: >= FullChecksBeforeRelease, Halves.Count: 2 })
                 ReleaseHalf(reserve);
             else if (reserve.Halves.Count < 2 && space.Room > 4 * halfBytes)
                 SetAside(reserve, halfBytes);
         }
 
+        // Releasing a file does not always help. ext4 first refills the blocks that it keeps for root, and some file systems cannot
+        // preallocate space.
         Reserve? useless = Array.Find(_reserves, static reserve => reserve.FullChecks > FullChecksBeforeRelease);
         health.Report(StaysFull, useless is null ? null : Explain(useless.Folder));
         return Task.FromResult(StepResult.Done);

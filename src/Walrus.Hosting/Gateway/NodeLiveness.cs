@@ -11,8 +11,7 @@ namespace Walrus.Hosting.Gateway;
 
 /// <summary>
 /// Exports metrics that show which of the committee's storage nodes respond to this gateway, and how many more may fail (the
-/// <see cref="Margin"/>). Each metrics scrape starts a survey of the nodes, and the next scrape reports the result. Nodes are probed only
-/// after a scrape.
+/// <see cref="Margin"/>). This job probes the nodes only after the metrics are scraped, so each scrape reports the previous probe.
 /// </summary>
 internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMeterFactory meters) : IWakingJob, IHostedService
 {

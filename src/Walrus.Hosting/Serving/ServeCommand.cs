@@ -73,12 +73,10 @@ internal sealed class ServeCommand
     private static Option<bool> Flag(string name, string description) =>
         new(name) { Description = description, Arity = ArgumentArity.Zero };
 
-    /// <summary>
-    /// Rejects misspelled options, which the parser mistakes for disk paths. The error shows only the option's name, because the value may
-    /// be a secret.
-    /// </summary>
+    /// <summary>Rejects unknown options. The parser would otherwise accept a typo such as <c>--prot</c> as the path of a disk.</summary>
     private static void RefuseOptions(ArgumentResult disks)
     {
+        // Show only the option's name, because its value may be a secret.
         if (disks.Tokens.FirstOrDefault(static token => token.Value.StartsWith('-')) is { } option)
             disks.AddError($"There is no option '{option.Value.Split('=', ':', ' ')[0]}'.");
     }

@@ -50,21 +50,16 @@ internal static class ServedBackups
         }
     }
 
-    /// <summary>
-    /// Restores the server's settings from the backup, unless the data folder already has settings. Existing settings take priority,
-    /// because the backup may list disks that are gone. If <c>--disks</c> is given, it replaces the list of disks in whichever settings are
-    /// used.
-    /// </summary>
-    /// <remarks>
-    /// Restoring a ledger without <c>--disks</c> is a trial restore. It writes no settings, so that it never uses the real server's disks.
-    /// </remarks>
+    /// <summary>Restores the settings of <c>walrus serve</c>. If <c>--disks</c> is given, it replaces the saved list of disks.</summary>
     public static void RestoreSettings(ServerOptions options, KeyFiles keys, bool withLedger)
     {
+        // Restoring a ledger without --disks is only for practice. Write no settings, so that the real server's disks are never used.
         if (options.DataFolder is null || (withLedger && options.Disks is null))
             return;
         if (!keys.TryGetValue(ServedFolder.SettingsName, out byte[]? saved))
             return;
         ServedFolder folder = new(options.DataFolder);
+        // Prefer the settings that the data folder already has, because the backup may list disks that are gone.
         if (options.KeysFolder == folder.KeysFolder && (ServeSettings.Find(folder) ?? ServeSettings.TryParse(saved)) is { } settings)
             (settings with { Disks = [.. options.Disks ?? settings.Disks] }).Save(folder);
     }

@@ -50,8 +50,7 @@ internal sealed partial class FollowedLedger(
         || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
 
     /// <summary>
-    /// Saves the latest block header as the node's bookmark. Routine saves happen at most once per <c>Interval</c>. They skip blocks that
-    /// affect no slivers, so that idle disks stay idle. Set <paramref name="now"/> to force a save.
+    /// Saves the latest block header, to record how far the node has followed the ledger. Set <paramref name="now"/> to force a save.
     /// </summary>
     public async Task KeepAsync(bool now = false)
     {
@@ -60,6 +59,7 @@ internal sealed partial class FollowedLedger(
         (BlockHeader head, ulong nextEvent) = replica.Read(static machine => (machine.Head.Header, machine.NextEventPosition));
         LedgerChanges changes = new(head.Epoch, node.Store.StoreId, nextEvent, head.AvailabilityRoot);
         bool isUrgent = head.Epoch != _saved?.Epoch || changes.Store != _saved?.Store;
+        // Skip blocks that affect no slivers, so that idle disks stay idle.
         bool isDue = isUrgent || (changes != _saved && time.GetElapsedTime(_moved) >= Interval);
         if (!now && !isDue)
             return;

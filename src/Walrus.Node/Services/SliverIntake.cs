@@ -178,7 +178,8 @@ internal sealed partial class SliverIntake
         if (!_replica.Read(machine => machine.IsCompact(blob)))
             return _parameters.PrimarySymbols;
 
-        // Caching a large compact bundle costs more than reading it from the disk later.
+        // A compact blob's unencoded bytes are in its first SecondarySymbols slivers. Skip large bundles, because caching them costs more
+        // than reading them from the disk later.
         return bundle.Slivers.Sum(static entry => entry.Bcs.Length) < LongBundleBytes ? _parameters.SecondarySymbols : 0;
     }
 

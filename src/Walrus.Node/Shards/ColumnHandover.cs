@@ -21,7 +21,7 @@ internal sealed class ColumnHandover
     /// </summary>
     public bool IsUrgent { get; private set; }
 
-    /// <summary>Describes what delays the transfer of former shards to their new owners. Null if nothing delays it.</summary>
+    /// <summary>Why the node cannot finish handing over the shards that it no longer owns, or null if nothing is in the way.</summary>
     public string? Obstacle { get; set; }
 
     /// <summary>

@@ -22,9 +22,9 @@ internal static class SparseBlobs
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
-    // Matches a held blob from which files may have been deleted since the oldest active backup hold began. The backup still needs those
-    // files, so rewriting the blob can wait. Other held blobs must be rewritten. Otherwise, overlapping holds would prevent their unused
-    // space from ever being freed. A hold's number is its start time in seconds.
+    // Matches a blob whose deleted files a backup may still need: the blob is held, and has changed since the oldest active hold began.
+    // Rewriting such a blob can wait. Do not postpone all held blobs: if each hold begins before the previous one ends, their space would
+    // never be freed. A hold's number is its start time in seconds.
     private static readonly string HasHeldDeletions =
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 
@@ -48,12 +48,10 @@ internal static class SparseBlobs
             """,
         except, untouchedSince, limit);
 
-    /// <summary>
-    /// Lists the blobs that match an SQL condition. Older schemas have no <c>compact</c> column, so <c>condition</c> receives the
-    /// expression to use for that column: either its name or 0.
-    /// </summary>
+    /// <summary>Lists the blobs that match the SQL that <c>condition</c> returns.</summary>
     private static async Task<List<SparseBlob>> ListAsync(this SqlSession db, Func<string, string> condition, params object?[] values)
     {
+        // Older schemas have no "compact" column, so the query and its condition use 0 in its place.
         string compact = await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion ? "compact" : "0";
         return await db.QueryAsync(
             $"SELECT id, bucket, live, {compact} AS encoding, {IsHeld} AS is_held FROM blob WHERE {condition(compact)}",

@@ -12,7 +12,9 @@ internal enum StorePurpose
 {
     Upload,
 
-    /// <summary>Stores the permanent blobs and the lock record for an object version that Object Lock already protects.</summary>
+    /// <summary>
+    /// Enforces an existing Object Lock on the network, by storing the version's content and lock record in permanent blobs.
+    /// </summary>
     Lock,
 
     /// <summary>Moves small files from the database to the network.</summary>

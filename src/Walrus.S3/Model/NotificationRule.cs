@@ -25,8 +25,8 @@ internal sealed record EventFilter(string[] Types, string Prefix, string Suffix)
         && (HasSuffix(key) || key.EndsWith(WebUtility.UrlDecode(Suffix), StringComparison.Ordinal));
 
     /// <summary>
-    /// Returns the part of the prefix before the first asterisk. Do not use the result to skip keys before calling <c>MatchesKeyInRule</c>.
-    /// That would miss keys that match only the URL-decoded prefix.
+    /// Returns the prefix for which a listener needs permission to list, such as <c>logs/</c> for <c>logs/*/error</c>. Do not use it to
+    /// filter keys for a rule: <c>MatchesKeyInRule</c> also accepts the key <c>a b</c> for the prefix <c>a%20b</c>.
     /// </summary>
     public string FindCommonPrefix() => Prefix.Split('*')[0];
 

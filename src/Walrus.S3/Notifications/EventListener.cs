@@ -71,8 +71,7 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     private long TickOf(long timestamp) => time.GetElapsedTime(0, timestamp).Ticks / TickTime.Ticks;
 
     /// <summary>
-    /// Returns true if a new tick began between reading the previous page and reading this one. Each tick lasts <c>TickTime</c>. Also
-    /// renews the subscription every few ticks.
+    /// Returns true at most once per tick, when it is time to recheck access. Also renews the subscription every few ticks.
     /// </summary>
     private async ValueTask<bool> TryStartTickAsync(FeedPage page, CancellationToken cancellationToken)
     {
@@ -100,7 +99,8 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
         if (subscription.Bucket is not { Id: var id })
             return await _access.FindRefusalAsync(bucket: null) is null;
 
-        // If the bucket was deleted, its last events may come after this page. Therefore keep reading up to the current end of the feed.
+        // A deleted bucket does not end the listener at once, because its last events may be on later pages. The listener stops when it
+        // reaches _finalPosition.
         if (await page.FindBucketAsync(id) is { } bucket)
             Remember(bucket);
         else

@@ -52,8 +52,8 @@ internal sealed class WebhookGrain(
         }
         catch
         {
-            // If this silo has lost contact with the ledger, move the grain to another silo. Do so only after a failed delivery, because
-            // moving the grain resets its retry delays.
+            // Move to another silo if this one has lost contact with the ledger. A move resets the retry delays, so do not check on every
+            // call.
             this.MoveIfCutOff(replica);
             throw;
         }

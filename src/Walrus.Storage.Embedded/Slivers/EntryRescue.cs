@@ -10,7 +10,10 @@ namespace Walrus.Storage.Slivers;
 /// </summary>
 internal static class EntryRescue
 {
-    /// <summary>Copies the given entries if they are readable, and returns the number copied. The caller must flush the store.</summary>
+    /// <summary>
+    /// Appends the given entries to the log again, and returns how many it appended. Skips entries that are too damaged to repair. The
+    /// caller must flush the store.
+    /// </summary>
     /// <exception cref="StoreUnwritableException">The disk rejects the copies.</exception>
     /// <exception cref="IOException">An entry cannot be read.</exception>
     public static async ValueTask<int> RescueAsync(this StoreWriter writer, BlobId blob, IEnumerable<IndexRow> rows)

@@ -12,10 +12,10 @@ using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
-/// <summary>
-/// Describes a recovery copy's log of S3 changes. <c>End</c> is where the log ends, and <c>Position</c> is the matching position in the
-/// ledger's journal. <c>Time</c> is when the log was copied.
-/// </summary>
+/// <summary>Records how much of S3's change log a recovery copy contains.</summary>
+/// <param name="End">The end of the copied log.</param>
+/// <param name="Position">The number of records in the ledger's journal when the log was copied.</param>
+/// <param name="Time">When the log was copied.</param>
 internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
 {
     public const string Prefix = "names-";

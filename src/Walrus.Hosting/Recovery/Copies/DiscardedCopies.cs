@@ -3,9 +3,8 @@ using Walrus.Hosting.Backups;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Remembers what the operator discarded by restoring an older ledger: recovery copies, and records of earlier rebuilds of the data folder.
-/// The list is kept in the data folder, because the sliver disks may be read-only. The server moves a discarded copy aside once its disk is
-/// writable.
+/// Lists the recovery copies that the operator discarded by restoring an older ledger. The list is kept in the data folder, because the
+/// sliver disks may be read-only. The server moves a discarded copy aside once its disk is writable.
 /// </summary>
 internal sealed class DiscardedCopies(string data)
 {
@@ -15,6 +14,10 @@ internal sealed class DiscardedCopies(string data)
 
     public static string EntryFor(CopyMark mark) => $"copy {mark.Position} {Convert.ToHexStringLower(mark.Head.ComputeHash().ToArray())}";
 
+    /// <summary>
+    /// A takeover is a note on a disk that a data folder was rebuilt from it. The note prevents the old ledger from starting, so a restore
+    /// must discard it too.
+    /// </summary>
     public static string EntryFor(DateTimeOffset takeover) => $"takeover {takeover.UtcTicks}";
 
     public bool Contains(string entry) => Entries.Contains(entry);

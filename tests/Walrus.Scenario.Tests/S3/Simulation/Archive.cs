@@ -18,7 +18,8 @@ internal sealed record Archive(
     public HashSet<ObjectVersion> Uncovered { get; } = [];
 
     /// <summary>
-    /// Whether the server lacked the space to save <c>Hold</c> in a snapshot. If so, losing the database also loses <c>Hold</c>.
+    /// Whether the backup's hold exists only in the database, because the server had no space for a snapshot. Losing the database then
+    /// leaves the backup's blobs unprotected.
     /// </summary>
     public bool IsHoldUnsaved { get; init; }
 
