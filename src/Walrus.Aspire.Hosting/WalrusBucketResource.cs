@@ -28,7 +28,7 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
     /// <summary>The key that is limited to this bucket, or null if services get the root key.</summary>
     internal (ParameterResource AccessKey, ParameterResource SecretKey)? OwnKey { get; set; }
 
-    /// <summary>The key in the connection string.</summary>
+    /// <summary>The S3 credentials that services receive in the connection string.</summary>
     internal (ParameterResource AccessKey, ParameterResource SecretKey) Key => OwnKey ?? RootKey;
 
     internal WalrusBucketEncoding? Encoding { get; set; }

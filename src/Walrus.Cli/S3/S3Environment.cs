@@ -34,8 +34,8 @@ internal sealed class S3Environment
     }
 
     /// <summary>
-    /// The address at which this command connects to a <c>walrus serve</c> server. It is preferred to the configured endpoint, whose host
-    /// name may not resolve on the server's own machine.
+    /// The S3 address of a <c>walrus serve</c> server on this machine. The command connects here because the host name in
+    /// <c>AWS_ENDPOINT_URL</c> may not resolve locally.
     /// </summary>
     private Uri? LocalEndpoint { get; init; }
 

@@ -97,7 +97,7 @@ internal static class OutlookView
         if (isIncomplete)
             return (Level.Unknown, "The outlook is incomplete");
 
-        // The operator may choose to keep data only in memory or on one disk. That is not a fault, so the level stays Good.
+        // A weakness, such as having only one disk, may be the operator's choice. It changes the text, but the level stays Good.
         if (expiring is null)
             return (Level.Good, isSafe ? "Your data is safe" : $"Your data is intact, but {weakness}");
 

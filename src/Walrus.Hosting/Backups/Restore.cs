@@ -121,9 +121,10 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     protected abstract Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Since the backup, S3 may have moved files into new blobs. The restored ledger lacks those blobs, so this method undoes the moves in
-    /// S3's catalog. Returns the number of files that must be packed into quilts again.
+    /// Updates S3's catalog when the ledger is restored without it. Undoes the moves of files into blobs that are newer than the backup,
+    /// because the restored ledger lacks those blobs.
     /// </summary>
+    /// <returns>The number of files that must be packed into quilts again.</returns>
     protected virtual Task<long> UndoMovesAsync(CatalogBackup catalog, CancellationToken cancellationToken) => Task.FromResult(0L);
 
     /// <summary>Writes the time of the ledger's restore to the files that the server reads at its next start.</summary>
@@ -325,7 +326,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         _takeover.Remember();
         _takeover.RememberNames();
 
-        // First record which recovery copies are discarded, so that an interrupted restore can be repeated with the same command.
+        // Record the discarded recovery copies before replacing the ledger. If the restore is interrupted and run again, this record shows
+        // that the operator has already agreed to discard them.
         if (newer.Count > 0)
             new DiscardedCopies(Options.DataFolder!).Add(newer.ConvertAll(static copy => DiscardedCopies.EntryFor(copy.Mark)));
         if (Options.DataFolder is not null)

@@ -36,9 +36,10 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Moves the event log aside if its events may not match the restored ledger. Wrong events from before the restored snapshot would
-    /// otherwise remain, because the server rebuilds only the later events. Returns the log's new folder, or null if the log was not moved.
+    /// Moves the existing event log aside if it may come from a different history than the restored snapshot. The server rebuilds only the
+    /// events after the snapshot, so it would never correct the earlier ones.
     /// </summary>
+    /// <returns>The log's new folder, or null if the log was not moved.</returns>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {
         string events = Path.Combine(data, "ledger", "events"), aside = Path.Combine(events, suffix);

@@ -64,11 +64,7 @@ internal sealed class CapacityVoter(
         return StepResult.FailedIf(failure);
     }
 
-    /// <summary>
-    /// Lists the nodes that can vote, and the capacity that each wants to offer. Decreases come before increases, so that the network does
-    /// not sell too much space. The order matters because the network's capacity rises immediately, but falls only when the next committee
-    /// takes over.
-    /// </summary>
+    /// <summary>Lists the nodes that can vote, and the capacity that each wants to offer.</summary>
     private (LocalNode Node, ulong Wanted)[] ListVoters()
     {
         (LocalNode Node, ulong Wanted)[] voters =
@@ -83,6 +79,8 @@ internal sealed class CapacityVoter(
                where voter.Wanted > 0
                let ballot = Draft(machine, voter.Node, voter.Wanted)
                where ballot is not null
+               // Nodes that lower their offer vote first. Otherwise the network's capacity could rise too high between two votes. It cannot
+               // fall again until the next committee takes over, so the network could sell space that it does not have.
                orderby ballot.Wanted > ballot.Current
                select voter,
         ]);

@@ -19,10 +19,8 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
         ? path
         : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    /// <summary>
-    /// Creates the data folder, with access for its owner only. On Linux, also prevents root from starting another user's server.
-    /// </summary>
-    /// <exception cref="OptionException">Root would leave files that the server's own user cannot open.</exception>
+    /// <summary>Creates the data folder, with access for its owner only.</summary>
+    /// <exception cref="OptionException">The process runs as root on Linux, but the server belongs to another user.</exception>
     public void PrepareFolder()
     {
         if (!Directory.Exists(Folder.Root))

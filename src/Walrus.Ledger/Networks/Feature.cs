@@ -55,10 +55,10 @@ public enum Feature : ushort
     ImmediateCapacity = 10,
 
     /// <summary>
-    /// Lets an absent or suspended member keep its shards without earning rewards. This applies if the other members lack space for the
-    /// shards. It also applies if moving the shards would give one member at least a third of all shards. The feature requires
-    /// <see cref="OpenNetwork"/>, and has no effect if the committee agrees on blocks by consensus.
+    /// Lets an absent or suspended member keep its shards when they cannot be moved safely. The member earns no rewards. A move is unsafe
+    /// if the other members lack space, or if one of them would end up with a third or more of all shards.
     /// </summary>
+    /// <remarks>Requires <see cref="OpenNetwork"/>. Has no effect if the committee agrees on blocks by consensus.</remarks>
     KeptShards = 11,
 }
 
@@ -83,7 +83,7 @@ public static class Features
     /// <summary>Returns the features that a new network starts with.</summary>
     internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee, bool isProduction) => NewRules.Where(feature => feature switch
     {
-        // A network of independent operators enables compact blobs only by a vote, because one absent node blocks every compact upload.
+        // One absent node blocks every compact upload. Independent operators therefore start without this feature, and can vote it in.
         Feature.CompactBlobs => !ordersByCommittee,
         Feature.KeptShards => isProduction && !ordersByCommittee,
         _ => true,

@@ -7,10 +7,8 @@ using Walrus.Ledger;
 namespace Walrus.Node.Expiry;
 
 /// <summary>
-/// Handles all of a node's blob deletions. A blob is kept while a storage challenge may need it. Each deletion requires approval from
-/// <see cref="IErasureGate"/>. If other operators produce the ledger's blocks, it also requires approval from
-/// <see cref="LedgerRetention"/>. Pending deletions are queued only in memory, so a restarted node rebuilds the queue from its store's
-/// index.
+/// Handles all of a node's blob deletions. A blob that cannot be deleted yet waits in a queue in memory. After a restart, the node rebuilds
+/// the queue from its store's index.
 /// </summary>
 internal static class EndedBlobs
 {
@@ -32,8 +30,11 @@ internal static class EndedBlobs
     /// <summary>Lists the blobs whose deferred deletion is due.</summary>
     public static IEnumerable<BlobId> ListDue(this LocalNode node, LedgerReplica replica) =>
         from waiting in node.Ended
+        // Retention applies only if other operators produce the ledger's blocks.
         where replica.Retention?.Allows(waiting.Value.Height, waiting.Value.Epoch) ?? true
+        // Keep a blob that would be needed if the ledger were restored from a recovery copy.
         where node.ErasureGate?.AllowsBlock(waiting.Value.Height) ?? true
+        // Keep a blob that a storage challenge may need.
         where !replica.Read(machine => machine.IsShown(waiting.Key))
         select waiting.Key;
 

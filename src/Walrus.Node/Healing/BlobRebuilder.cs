@@ -91,7 +91,8 @@ public sealed partial class BlobRebuilder(
         {
             Unreadable.Add(node, unavailable, IsCompact(blob));
 
-            // Retry the local slivers that had read errors. If those errors were temporary, the next attempt can rebuild the blob.
+            // A local sliver counts as missing after a read error, but the error may have been temporary. Read such slivers again now, so
+            // that the next rebuild can use them.
             foreach (ILocalStore store in node.Store.ListParts().OfType<ILocalStore>())
                 await store.RetryUnreadableAsync(blob);
             throw;

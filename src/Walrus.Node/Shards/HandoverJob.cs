@@ -49,7 +49,9 @@ internal sealed class HandoverJob(
         return StepResult.Done;
     }
 
-    /// <summary>Gives nodes with full disks time to free space before the development clock jumps ahead.</summary>
+    /// <summary>
+    /// Runs when a development network skips time forward. Delays the skip for a while, so that nodes with full disks can free space.
+    /// </summary>
     public async Task<StepResult> SettleAsync(CancellationToken cancellationToken)
     {
         Epoch epoch = replica.Read(static machine => machine.Epoch);

@@ -44,7 +44,7 @@ internal enum Purpose
 /// <summary>An access check for <see cref="AccessRules"/>. <c>Bucket</c> is the requested bucket, if it exists.</summary>
 internal sealed record AccessRequest(Caller Caller, S3Action Action, Bucket? Bucket)
 {
-    /// <summary>The name of the requested bucket, if that bucket does not exist.</summary>
+    /// <summary>The bucket name from the request. It is used only when <c>Bucket</c> is null.</summary>
     public string MissingBucket { get; init; } = "";
 
     public string BucketName => Bucket?.Name ?? MissingBucket;

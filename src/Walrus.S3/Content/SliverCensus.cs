@@ -32,8 +32,8 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
                 held += committee.PairsOf(member, blob).Count(pair => subject.Axes.All(axis => answer.Contains(pair, axis)));
         }
 
-        // A blob with the full encoding is healthy if a quorum of the shards has it. A compact blob is healthy only if all shards have it,
-        // because merely reading it takes about two thirds of them.
+        // A quorum of the shards is enough for a full blob. A compact blob needs about that many just to be read, which leaves no margin.
+        // It counts as healthy only if every shard has it.
         if (subject.IsCompact ? held == shards : ShardWeights.IsQuorum(held, shards))
             return null;
 

@@ -41,15 +41,14 @@ internal sealed class BlobReuse(
         _isDone = true;
     }
 
-    /// <summary>
-    /// Lists the restored files that can still be read from the given blob, and so need no copy in the database. The storage nodes must be
-    /// asked, because a restored ledger may list a blob that they have already erased.
-    /// </summary>
+    /// <summary>Lists the files that are still readable from this blob. Their restored copies in the database are not needed.</summary>
     private async Task<long[]> ListIntactAsync(ObjectId blob, SliverCensus census, CancellationToken cancellationToken)
     {
         if (!account.Holds(blob))
             await account.CatchUpAsync(cancellationToken);
         List<Extent> files = account.Holds(blob) ? await catalog.QueryAsync(db => db.ListFormerExtentsAsync(blob)) : [];
+
+        // Ask the nodes too, because a restored ledger may list a blob that they have already erased.
         if (files is [] || await census.CheckAsync(files[0].Location!.Blob, cancellationToken) is not null)
             return [];
         return await CanReadAsync(files, cancellationToken) ? [.. files.Select(static file => file.Id)] : [];
@@ -64,8 +63,8 @@ internal sealed class BlobReuse(
         }
         catch (SpoolFullException)
         {
-            // Leave the restored files in the database, because checking the blob needs temporary space and none is free. Waiting for space
-            // would block deletions, and deletions may be the only way to free space.
+            // There is no temporary space to check the blob, so its files stay in the database. Do not wait for space. Deletions wait for
+            // this check, and they may be the only way to free space.
             return false;
         }
     }

@@ -50,8 +50,8 @@ internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Buck
     public string? RequestId { get; init; }
 
     /// <summary>
-    /// Removes all metadata except the <c>MirrorMarker</c> header, which stops two instances of <c>mc mirror</c> from copying the object
-    /// back and forth.
+    /// Removes all metadata except the <c>MirrorMarker</c> header. Without that header, two instances of <c>mc mirror</c> would copy the
+    /// object back and forth.
     /// </summary>
     public ObjectEvent WithoutMetadata() =>
         this with { Metadata = Metadata?.GetValueOrDefault(MirrorMarker) is { } marker ? new() { [MirrorMarker] = marker } : null };

@@ -43,7 +43,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     /// <param name="IsRepeat">Whether this request retries an event whose last request timed out.</param>
     private sealed record Request(StoredEvent Stored, Task<Attempt> Response, TimeSpan Started, int Load, bool IsRepeat)
     {
-        /// <summary>Whether this request retries a timed-out event, and was sent when no new event was next in the queue.</summary>
+        /// <summary>Whether this request retries a timed-out event in a slot that no new event was waiting for.</summary>
         public bool UsesSpareRoom { get; init; }
 
         public int LaterSuccesses { get; set; }
@@ -54,7 +54,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         /// </summary>
         public bool IsOvertaken { get; set; }
 
-        /// <summary>Whether the request counts against the limit.</summary>
+        /// <summary>Whether this request counts against <c>_limit</c>, the adaptive limit on concurrent requests.</summary>
         public bool IsLoad => IsRepeat || !IsOvertaken;
     }
 
@@ -63,8 +63,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. The adaptive request limit ignores retries that were sent in spare slots (see
-    /// <c>UsesSpareRoom</c>). These retries will probably time out again, so counting them would block new events.
+    /// Whether a new event can be sent now. Retries marked <c>UsesSpareRoom</c> are subtracted from the load. They will probably time out
+    /// again, and new events should not have to wait for that.
     /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
 
@@ -156,8 +156,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     private static (string Bucket, string Key) KeyOf(StoredEvent stored) => (stored.Event.Bucket, stored.Event.Key);
 
     /// <summary>
-    /// Returns an event whose retry is long overdue, or null. New events are normally sent before retries. Without this check, a steady
-    /// flow of new events could delay a retry forever.
+    /// Picks a long-overdue retry to send ahead of new events, so that a steady flow of new events cannot delay it forever. Returns null if
+    /// no retry should go first.
     /// </summary>
     private StoredEvent? FindStarvedRetry(StoredEvent[] due) => Now >= _nextRetryTurn && Retries.IsAccepting
         ? due.Where(stored => Retries.TimeOverdue(stored.Sequence) > MaxDeferral).MaxBy(stored => Retries.TimeOverdue(stored.Sequence))
@@ -175,8 +175,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
-        // Mark an earlier request as overtaken only if the current request succeeded quickly, or if many later requests have succeeded. A
-        // busy target may answer in any order, so a single out-of-order response does not show that the earlier request is stuck.
+        // Decide whether the earlier requests that are still open are stuck. One fast success is enough evidence. Slow successes count only
+        // when there are many, because a busy webhook may answer in any order.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

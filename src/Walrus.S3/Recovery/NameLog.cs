@@ -12,9 +12,9 @@ namespace Walrus.S3.Recovery;
 /// <summary>The length and checksum of a <see cref="NameLog"/> after its last complete write.</summary>
 internal sealed record NameLogEnd(string Log, long Length, uint Checksum);
 
-/// <summary>Describes the batches of changes, called steps, in a <c>NameLog</c>.</summary>
-/// <param name="Base">The snapshot that the steps build on, or null if the first step has all rows.</param>
-/// <param name="LastSnapshot">The number of the newest snapshot whose changes are all included in the steps or their base.</param>
+/// <summary>Describes where a <c>NameLog</c> starts, and how up to date it is.</summary>
+/// <param name="Base">The snapshot to load before replaying the log. Null if the log starts with a full copy of the catalog.</param>
+/// <param name="LastSnapshot">A snapshot's number. Replaying the log gives a catalog that is at least as new as that snapshot.</param>
 internal sealed record NameLogSummary(ObjectId? Base, long LastSnapshot);
 
 /// <summary>

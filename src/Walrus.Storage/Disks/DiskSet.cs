@@ -58,16 +58,15 @@ internal sealed class DiskSet
             return new DiskRoster(_id, IdsOf(_inService), IdsOf(_inService.Where(static disk => disk.MayHaveDuplicates)));
     }
 
-    /// <summary>
-    /// Adds an empty store, replacing any closed store in the same folder. The id of this <c>DiskSet</c> changes, which tells the node to
-    /// recover missing slivers now instead of at its next retry.
-    /// </summary>
+    /// <summary>Adds an empty store, replacing any closed store in the same folder.</summary>
     public void Add(DiskStore disk)
     {
         lock (_lock)
         {
             _all = [.. _all.Where(other => other.Folder != disk.Folder), disk];
             _inService = [.. _inService, disk];
+
+            // Report a loss, so that the node recovers its missing slivers now instead of at its next retry.
             RecordLoss();
         }
 

@@ -43,9 +43,9 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
     const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
-    // Reject a last row hash that equals the Merkle tree's padding hash, because a dishonest gateway could append that hash without
-    // changing the root. By also claiming one more shard, the gateway could pass off the first row hash as a column root. All remaining row
-    // hashes would then shift to the wrong rows.
+    // The Merkle tree is padded with NO_SIBLING, so appending that value to the hashes can leave the root unchanged. A dishonest gateway
+    // could use this, and claim one more shard, to shift the row hashes. For example, columns [A, B, C] and rows [D, E] have the same root
+    // as columns [A, B, C, D] and rows [E, NO_SIBLING]. The second row would then pass as the first.
     demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
     return { size, symbolSize, rowSize, columnRoots, rowHashes };

@@ -57,11 +57,11 @@ internal sealed class KeyShares(
     }
 
     /// <summary>
-    /// Returns the value of <c>--keys-on-disks</c>, and remembers a value of false across restarts. Otherwise, reconnecting an old disk
-    /// that still holds a key share would turn the feature back on.
+    /// Returns the value of <c>--keys-on-disks</c>. Once set to false, it stays false across restarts until it is set to true.
     /// </summary>
     private bool? RecallChoice()
     {
+        // Without this file, reconnecting an old disk that still holds a key share would turn the feature back on.
         string note = Path.Combine(options.DataFolder!, "no-keys-on-disks");
         bool wasOff = File.Exists(note);
         if (options.KeysOnDisks == true && wasOff)
@@ -97,13 +97,12 @@ internal sealed class KeyShares(
         return true;
     }
 
-    /// <summary>
-    /// Returns the files in the keys folder, plus any older key files that can be rebuilt from the shares on the disks. The shares may hold
-    /// the only copy of a file that is missing from the folder.
-    /// </summary>
+    /// <summary>Returns the key files to split into new shares.</summary>
     private KeyFiles CollectFiles()
     {
         KeyFiles files = KeyFiles.Read(options.KeysFolder);
+
+        // Keep the files from the existing shares too. If a file was deleted from the keys folder, the shares may hold its only copy.
         files.AddOlder(_current?.Files ?? []);
         files.AddOlder(KeyShare.Combine(AllShares.Where(share => share.Generation != _current?.Id)));
         return files;

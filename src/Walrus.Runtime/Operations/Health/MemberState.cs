@@ -6,13 +6,13 @@ namespace Walrus.Grains.Health;
 /// <param name="Shards">The number of shards that the ledger assigns to the node.</param>
 internal sealed record MemberState(string Name, int Shards, bool Responds = true)
 {
-    /// <summary>The number of its shards that lack data.</summary>
+    /// <summary>How many of the node's shards are missing data.</summary>
     public int Incomplete { get; init; }
 
     /// <summary>The node's problems, as named in <see cref="NodeHandicaps"/>.</summary>
     public string[] Problems { get; init; } = [];
 
-    /// <summary>Whether it has blobs left to check or to heal.</summary>
+    /// <summary>Whether the node has blobs left to check or to heal.</summary>
     public bool HasRepairs { get; init; }
 
     /// <summary>Whether the node is recovering or has fallen behind the ledger, and therefore does not know which blobs it lacks.</summary>

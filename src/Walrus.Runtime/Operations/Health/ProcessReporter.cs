@@ -29,9 +29,8 @@ internal sealed record FreeSpace(long Bytes, string[] Nodes)
 /// <summary>Lists examples of the blobs that this process's nodes cannot recover.</summary>
 internal sealed record LossReport(Func<BlobId[]> ListBlobs);
 
-/// <summary>
-/// Reports how this process could be recovered after losing its data folder. The callback never waits for the disks that store slivers.
-/// </summary>
+/// <summary>Reports how this process could be recovered if it lost its data folder.</summary>
+/// <param name="Describe">Returns the current status without waiting for the sliver disks.</param>
 internal sealed record RecoveryReport(Func<RecoveryBody?> Describe);
 
 /// <summary>Warnings about risky options of this process. They are visible to anyone who can read the status.</summary>

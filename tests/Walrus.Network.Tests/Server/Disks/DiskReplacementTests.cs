@@ -5,8 +5,8 @@ using Walrus.Storage.Disks;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Tests which disk replacements the server rejects for a given <c>DiskRecord</c>. In every test, node N is on disk N and the network
-/// stores compact blobs.
+/// Tests when the server refuses to replace a disk with a blank one. In every test, node N is on disk N and the network stores compact
+/// blobs.
 /// </summary>
 public sealed class DiskReplacementTests : IDisposable
 {
