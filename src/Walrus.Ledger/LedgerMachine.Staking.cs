@@ -36,7 +36,10 @@ public sealed partial class LedgerMachine
         && !ActiveSetRules.IsBarred(_state, node)
         && ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0;
 
-    /// <summary>Returns the absent or suspended members that keep their shards, ordered by id (control plane 4.11).</summary>
+    /// <summary>
+    /// An absent or suspended member keeps its shards while other nodes cannot safely take them over (control plane 4.11). Returns those
+    /// members, ordered by id.
+    /// </summary>
     internal IReadOnlyList<KeptNode> KeptNodes() => KeepingRules.FindKept(_state, ActiveSetRules.Candidates(_state));
 
     internal bool IsKept(ObjectId node) => ActiveSetRules.IsBarred(_state, node) && KeptNodes().Any(kept => kept.Node == node);

@@ -23,8 +23,8 @@ function rootOf(nodes: Uint8Array[]): Uint8Array {
 }
 
 /**
- * Returns random column roots, followed by the real row hashes. Reads never check data against the column roots, so random ones work. Tests
- * on a real network use real roots.
+ * Returns the hashes for a compact blob's metadata: one root per column, then one hash per row. The column roots are just random bytes,
+ * because reads check data only against the row hashes. Tests on a real network use real roots.
  */
 function hashesOf(bytes: Bytes, shards: number): Uint8Array[] {
   const { rows, symbolSize, rowSize } = compactGeometry(bytes.length, shards);

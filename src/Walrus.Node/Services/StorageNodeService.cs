@@ -341,8 +341,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     }
 
     /// <summary>
-    /// Returns the node's unsigned confirmation, or null if the node refuses. After a refusal, the uploader asks again over HTTP. Only then
-    /// does the node store any pending slivers or report the reason for refusing.
+    /// Returns the node's unsigned confirmation, or null if the node refuses. This method does not store buffered slivers or explain a
+    /// refusal. A refused uploader asks again over HTTP, and that request does both.
     /// </summary>
     private async Task<NodeConfirmation?> ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence)
     {

@@ -19,9 +19,8 @@ internal sealed partial class NewOwners(
     /// <summary>Returns the shards that their owners report as ready.</summary>
     public async Task<ShardIndex[]> ListArrivedAsync(IEnumerable<ShardIndex> shards)
     {
-        // Do not ask the new owners if the network has independent operators. In such a network, a node tells the ledger that it is ready
-        // only after receiving all its shards. Asking would also let a dishonest owner lie to stop other nodes from deleting their old
-        // shards.
+        // With independent operators, trust the ledger and treat every shard as received. Their nodes report to the ledger only after all
+        // their shards have arrived. If we asked the owners, a dishonest one could answer "not ready" to make us keep our old shards.
         if (replica.OrdersByCommittee)
             return [.. shards];
         CommitteeSnapshot committee = committees.Current;

@@ -48,8 +48,10 @@ internal static class AccessRules
             or { Action: S3Action.PutObjectAcl, Purpose: Purpose.GrantsNothing })
             return null;
 
-        // These requests pass unless the policy explicitly denies them. Setting tags during an upload passes to match MinIO. Listening for
-        // the events of all buckets (ListAllMyBuckets) passes because access to each bucket is checked later.
+        // These requests need no Allow statement, but a Deny still rejects them:
+        // - An action that grants nothing extra.
+        // - Listening for the events of all buckets (ListAllMyBuckets). Access to each bucket is checked later.
+        // - Setting tags during an upload, as in MinIO.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
             or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };
         Effect? effect = policy.Evaluate(request);

@@ -67,8 +67,9 @@ internal sealed class BlobNetwork(
         uint lifetime = terms.LifetimeFor(blob.Plan.LockedEpoch);
         Epoch end = account.Epoch.Plus(lifetime);
 
-        // A permanent blob reuses a deleted blob's reservation only on a retry, after an attempt has found the network full. Reusing a
-        // reservation gives the new blob the maximum lifetime. That wastes space, because a permanent blob cannot be deleted early.
+        // Spare space is what deleted blobs have left behind. A blob stored there gets the maximum lifetime. A locked blob cannot be
+        // deleted, so it could occupy that space long after its lock ends. It therefore uses spare space only if the first attempt found
+        // the network full.
         bool usesSpare = blob.Plan.LockedEpoch is null || isRetry;
         StoreRequest request = new()
         {

@@ -45,8 +45,8 @@ internal sealed class AuditPages(CatalogDatabase catalog)
         AuditPage page = await LoadAsync(db => ReadUploadsAsync(db, bucket, key, token));
         HashSet<string?> listed = [.. page.Entries.Select(static entry => entry.Upload)];
 
-        // When the page is reloaded, keep only the uploads that it listed before. If some of them have ended, the query fills the gap with
-        // uploads from the next page.
+        // A reload repeats the query. If some uploads have ended by then, the result includes uploads from the next page. Filter those out,
+        // so that they are not checked twice.
         return page with { ReloadAsync = async () => (await page.ReloadAsync()).FindAll(entry => listed.Contains(entry.Upload)) };
     }
 

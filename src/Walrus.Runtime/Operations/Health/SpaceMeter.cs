@@ -73,9 +73,8 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     }
 
     /// <summary>
-    /// Returns how many more encoded bytes fit on this process's disks. Each disk must keep <c>Reserve * (1 + margin)</c> bytes free, and a
-    /// negative result shows how much of that space is missing. Ignores nodes without a working disk, because freeing space would not help
-    /// them.
+    /// Returns how many more encoded bytes fit on this process's disks. Each disk must keep <c>Reserve * (1 + margin)</c> bytes free. The
+    /// result can be negative: -100 means that 100 bytes must be freed first.
     /// </summary>
     public double MeasureRoom(EncodingType type, double margin)
     {
@@ -87,6 +86,8 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
                where part.Reserve > 0
                select part with { Bytes = part.Unused - (long)((1 + margin) * part.Reserve) },
         ];
+
+        // Ignore nodes without a working disk, because freeing space would not help them.
         Dictionary<string, int> shards = CountShards([.. nodes.All.Where(node => free.Any(part => part.Nodes.Contains(node.Name)))]);
         NodeSpaceBody[] spaces = Divide(Array.FindAll(free, static part => part.Bytes > 0), shards);
         double room = FindDiskLimit(spaces, replica.Read(static machine => (int)machine.Genesis.Shards), type);

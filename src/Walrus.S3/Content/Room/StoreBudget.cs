@@ -19,8 +19,10 @@ internal sealed class StoreBudget(
 {
     public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
 
-    // These are fractions of the capacity. Moving files to new blobs can increase the used space. Such a move must leave UploadShare free
-    // for uploads.
+    // Fractions of the network's capacity:
+    // - MaxReserveShare is the upper limit of the reserve.
+    // - UploadShare must stay free for uploads when maintenance moves files into blobs that take more space.
+    // - PlentifulShare must be free for IsPlentiful to be true.
     private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
 
     // The approximate size of a small file's rows, in the database and in a snapshot.
@@ -45,8 +47,8 @@ internal sealed class StoreBudget(
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
     /// <summary>
-    /// The space that must be freed before uploads can resume, or null if enough space is left for rewrites and snapshots. An older release
-    /// may have filled the server without reserving space for them.
+    /// If too little of the reserve is left, returns the space that must be freed before uploads can resume. Otherwise returns null. The
+    /// reserve can be missing because older releases let uploads fill the whole server.
     /// </summary>
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
@@ -64,19 +66,22 @@ internal sealed class StoreBudget(
         Fits(new Demand(Share(PlentifulShare), (long)(PlentifulShare * _backlog.Usage.Units * BlobSizes.UnitBytes), Uploading));
 
     /// <summary>
-    /// Whether the small files in the database must be packed into blobs now, because space is short. Otherwise, a snapshot would copy them
-    /// before they are packed, and they would be stored twice.
+    /// Whether space is so short that the database's small files must be packed before the next snapshot. A file that is packed later is
+    /// stored twice: once in the snapshot, and once in its blob.
     /// </summary>
     public bool MustPack => _backlog.Usage.PendingFiles > 0 && !HasRoomToWait(setup.Settings.InlineBytes);
 
     /// <summary>
-    /// Whether the small files that wait to be packed would take more than half of the reserved capacity if a snapshot included them.
+    /// Whether the unpacked small files need more than half of the reserve. A snapshot copies these files, so it is better to pack them
+    /// first.
     /// </summary>
     public bool HasManyWaitingFiles => RoomForWaitingFiles > Reserve / 2;
 
     public bool CanSave => account.HasSpaceFor(RoomForNextSnapshot);
 
-    /// <summary>Whether so many rows have changed that uploads must leave extra room for the next snapshot.</summary>
+    /// <summary>
+    /// Whether a snapshot is needed to make room for uploads. This happens when the unsaved catalog rows outgrow their part of the reserve.
+    /// </summary>
     public bool MustSave => RoomForEntries(_backlog.UnsavedEntries) > RoomForChanges;
 
     /// <summary>An estimate of the space that a snapshot of the whole catalog needs.</summary>
@@ -155,8 +160,8 @@ internal sealed class StoreBudget(
         long needed = demand.Bytes + RoomToLeave(demand.Plan);
         if (!account.HasSpaceFor(needed))
         {
-            // Renewals can push the used space above the network's capacity, so this subtraction can underestimate the shortage. If the
-            // result is zero or negative, report all the needed bytes as missing.
+            // Renewals can overfill the network. UnsoldBytes stops at zero, so the subtraction does not see the excess and may find nothing
+            // missing. In that case, report all the needed bytes as missing.
             long missing = needed - account.UnsoldBytes - account.SpareBytes;
             return new Shortage(missing > 0 ? missing : needed, IsOnDisks: false);
         }
@@ -299,8 +304,8 @@ internal sealed class StoreBudget(
         {
             bool isInline = length <= setup.Settings.InlineBytes && CanWaitInDatabase(length);
 
-            // An object's lock is recorded in a separate blob. Count that blob's cost before accepting the upload, because a lock cannot be
-            // undone.
+            // A locked object needs an extra blob, which records the lock. Count its cost now, while the upload can still be refused. Once
+            // the lock is set, it cannot be undone.
             long units = (isInline ? 0 : sizes.UnitsFor(length, plan.Encoding)) + (plan.LockedEpoch is null ? 0 : sizes.UnitsFor(0));
             Admission admission = new(this, isInline ? length : 0, isInline, units);
             _unitsInFlight += units;

@@ -12,7 +12,7 @@ namespace Walrus.S3.Tests.Content;
 /// </summary>
 public sealed class RoomTests(Networks networks)
 {
-    // With this node capacity, the network holds 10 MB.
+    // The four nodes share NodeCapacity, so each has 3 MB. A node holds up to three of the ten shards, so the network holds 10 MB.
     private const long NodeCapacity = 12_000_000, Reserve = 1_000_000;
     private const int FileBytes = 20_000;
 

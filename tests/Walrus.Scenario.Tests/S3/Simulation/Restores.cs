@@ -15,8 +15,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     private readonly List<Archive> _archives = [];
 
-    // The last restore, or null if it cannot have overfilled the server. A restore can overfill the server when blobs under an object lock
-    // or a backup hold take space that the restored files need. Only then is a snapshot allowed to fail for lack of space.
+    // Locked or held blobs survive a restore, and may leave too little space for the restored files. If the last restore had that risk,
+    // this field is that restore. While the field is null, a snapshot must never fail for lack of space.
     private Step.RestoreArchive? _crowded;
 
     public async Task<string> TakeSnapshotAsync()
@@ -140,8 +140,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     private static void UncoverHeldFiles(Archive archive) => archive.Uncover(static (_, place) => place.Blob is not null);
 
     /// <summary>
-    /// Records that restoring these archives may no longer bring back the bucket's large objects, or any copies of them. Changing the
-    /// bucket's encoding moves those objects to new blobs.
+    /// Stops expecting these archives to restore the bucket's large objects, or copies of those objects. A change of encoding moves the
+    /// objects to new blobs, but the archives still refer to the old blobs.
     /// </summary>
     private void UncoverLargeObjects(string bucket, IEnumerable<Archive> archives)
     {
@@ -152,8 +152,9 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// After an archive is restored, records which blobs are no longer guaranteed to exist for newer archives. An archive made without
-    /// <c>--hold</c> may lose any blob. An archive made with <c>--hold</c> may lose only blobs that are missing from the restored ledger.
+    /// Restoring an old archive can lose blobs that newer archives need. This method stops expecting the newer archives to restore the
+    /// files in those blobs. If a newer archive has no hold, all its blobs are at risk. With a hold, only blobs that the restored ledger
+    /// lacks are at risk.
     /// </summary>
     private async Task NoteOlderRestoreAsync(Step.RestoreArchive step)
     {
@@ -168,7 +169,10 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         }
     }
 
-    /// <summary>Finds the buckets whose encoding was reverted by a restore, and updates what the archives guarantee for them.</summary>
+    /// <summary>
+    /// A restore can change a bucket back to an earlier encoding. For each such bucket, stops expecting the archives to restore its large
+    /// objects.
+    /// </summary>
     private async Task NoteEncodingsAsync(Dictionary<string, string?> before, IEnumerable<Archive> archives)
     {
         foreach ((string bucket, _) in (await ListEncodingsAsync()).Except(before))

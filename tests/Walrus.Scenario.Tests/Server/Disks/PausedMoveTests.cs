@@ -4,8 +4,9 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Tests that maintenance stops moving files between blobs after two of four disks are replaced with blank ones. A compact object becomes
-/// unreadable. A small file and an object with the full encoding survive, and both are waiting to be moved into compact blobs.
+/// Tests that maintenance moves no objects after disks are replaced, in case the operator has mounted the wrong ones. Each test starts with
+/// two of four disks replaced by blank ones, which makes the object <c>Compact</c> unreadable. The objects <c>Full</c> and <c>Small</c>
+/// survive, and maintenance would normally move them into compact blobs.
 /// </summary>
 [LinuxOnly]
 public sealed class PausedMoveTests : IAsyncLifetime
