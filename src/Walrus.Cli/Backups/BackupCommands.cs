@@ -47,8 +47,8 @@ internal static class BackupCommands
         command.Arguments.Add(serverOptions);
         return new ForwardedCommand(console, command, ReadArguments).With(options);
 
-        // Forward the value of FILE first, so that the arguments stay in the order in which they were typed. FILE is optional, so its value
-        // may really be the first server option.
+        // If the user omits FILE, the parser mistakes the first server option for it: in "--data DIR", FILE is "--data". Forwarding FILE
+        // first keeps the arguments in the order in which they were typed.
         string[] ReadArguments(ParseResult parsed) =>
             parsed.GetValue(file) is { } first ? [first, .. parsed.GetValue(serverOptions) ?? []] : parsed.GetValue(serverOptions) ?? [];
     }

@@ -49,7 +49,8 @@ internal static class AdoptRulesCommand
                select new GovernedChange.Activate(feature),
         ];
 
-        // Vote on gradual expiry last. Adopting it can end the epoch, which would close the other proposals.
+        // Vote on GradualExpiry last. It takes effect as soon as it has enough votes, and may let an overdue epoch end. The end of the
+        // epoch would close the other proposals.
         MissingRuleBody[] adoptable =
         [
             .. changes.Where(change => !IsWaiting(change))

@@ -25,8 +25,7 @@ internal sealed class NodeAddresses(
 
     private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // StartAsync puts the unchecked nodes here, and StepAsync checks them. StartAsync can wait for that without a deadlock, because the job
-    // runner that calls StepAsync is already running.
+    // The nodes whose addresses StartAsync has not recorded on the ledger. StepAsync takes them over.
     private readonly TaskCompletionSource<HostedNode[]> _later = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HostedNode[]? _pending;
     private bool _mustCatchUp = true;
@@ -43,6 +42,8 @@ internal sealed class NodeAddresses(
         HostedNode[] now = replica.IsRefilled ? [] : outdated;
         await Task.WhenAll(now.Select(hosted => RegisterAsync(hosted, cancellationToken)));
         _later.SetResult([.. nodes.Except(now)]);
+
+        // Give StepAsync time to record the outdated addresses. This cannot deadlock, because its job runner has already started.
         if (outdated.Length > now.Length)
             await Task.WhenAny(_recorded.Task, Task.Delay(StartWait, clock.Underlying, cancellationToken));
     }

@@ -18,8 +18,8 @@ internal sealed partial class LedgerScrub(
     ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthRegistry registry, ILogger<LedgerScrub> logger,
     ILedgerBookmark? note = null) : IJob
 {
-    // The format version of the note that records the scrub's progress. A note without a version is ignored, so a new pass starts
-    // immediately. The release that wrote such notes did not detect failed disk flushes.
+    // The format version of the note that records the scrub's progress. Older releases wrote no version. They also missed failed disk
+    // flushes, so their journals may be damaged. Their notes are therefore ignored, which starts a new pass immediately.
     private const byte NoteVersion = 1;
     private const int NoteLength = 2 * sizeof(ulong) + 1;
 

@@ -4,8 +4,8 @@ using Walrus.Hosting.Disks;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>
-/// Updates the disk paths in a restored <c>DiskRecord</c>. The server needs that record to detect lost disks, and to distinguish its
-/// automatic votes on capacity from the operator's votes.
+/// Updates the disk paths in a restored <c>DiskRecord</c>. The server cannot just start a new record, because it needs the old one to
+/// detect lost disks. The record also says which node capacities the server chose itself, as opposed to those that the operator set.
 /// </summary>
 internal static class RecoveredDisks
 {

@@ -69,10 +69,7 @@ internal static class KeepingRules
     public static bool IsUnpaid(LedgerState state, ObjectId node, bool isFailing) =>
         Apply(state) && (state.Attendance.Value.Absent.Contains(node) || (isFailing && state.Challenge.Value.Failing.Contains(node)));
 
-    /// <summary>
-    /// Lists the absent or suspended committee members, ordered by id. Each may keep the shards that its stake earns, plus one. Without
-    /// this margin, a member could lose a shard just because rewards slowly increase the other members' stakes.
-    /// </summary>
+    /// <summary>Lists the absent or suspended committee members, ordered by id, with the number of shards that each may keep.</summary>
     private static ShardTarget[] ListExcluded(LedgerState state, Committee seated, ActiveSet candidates)
     {
         Epoch horizon = ActiveSetRules.Horizon(state);
@@ -86,6 +83,8 @@ internal static class KeepingRules
             return [];
         return
         [
+            // Divide the shards by stake, but let each member keep one more than its share. Otherwise it could lose a shard just because
+            // rewards slowly increase the other members' stakes.
             .. excluded.Zip(Divide([.. excluded, .. candidates.Entries], state.Rules.Shards))
                 .Select(static pair => new ShardTarget(pair.First.Node, pair.Second))
                 .Where(static earned => earned.Count > 0)
@@ -106,20 +105,20 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // Nodes that lack space for their new shards block the move only if they would hold more than a few shards in total. Without this
-        // threshold, anyone could block the move by staking a little on a tiny node.
+        // Ignore the receivers that lack space if, together, they would hold under a quarter as many shards as the member. Otherwise anyone
+        // could block the move by staking a little on a tiny node.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }
 
-    /// <summary>
-    /// Returns the sold space plus a margin for uploads that arrive while shards move. The margin shrinks as the network fills. Otherwise,
-    /// a nearly full network could not replace a dead node with one of the same size.
-    /// </summary>
+    /// <summary>Returns the sold space plus a margin for uploads that arrive while shards move.</summary>
     private static ulong CapacityNeeded(LedgerState state)
     {
         ulong sold = state.System.Value.UsedCapacity;
         ulong unsold = Math.Max(SpaceMarket.Capacity(state), sold) - sold;
+
+        // Limit the margin to half of the unsold space, so that a nearly full network can still replace a dead node with one of the same
+        // size.
         return sold + Math.Min(sold / 8, unsold / 2);
     }
 

@@ -109,9 +109,9 @@ internal sealed partial class NodeStatements(
     }
 
     /// <summary>
-    /// Returns whether an expelled node should ask to rejoin the committee, for example after its disk was replaced. Always returns false
-    /// if <see cref="Feature.OpenNetwork"/> is active. Only nodes that use <c>--disks</c> ask, because tests expect other nodes to stay
-    /// expelled.
+    /// Returns true if the node uses <c>--disks</c>, was expelled, and may rejoin the committee, for example after its disk was replaced.
+    /// Nodes without <c>--disks</c> are left out, because tests expect them to stay expelled. Always false if
+    /// <see cref="Feature.OpenNetwork"/> is active.
     /// </summary>
     private bool WasExpelledFromDisks(LedgerMachine machine, ObjectId id) => local.Store is MultiDiskStore && machine.CouldRejoin(id);
 

@@ -8,9 +8,9 @@ internal static class AccessKeyTable
     public const string Columns = "k.name, k.owner, k.bucket, k.read_only, k.created, k.secret";
 
     /// <summary>
-    /// Hides an access key from releases before 1.4 if the key has a property that they do not know. The <c>name</c> column holds this
-    /// prefix followed by the key's id. Older releases cannot look up that name, because a valid id never contains this character. They
-    /// still keep the key's row in their snapshots and backups.
+    /// The prefix for access keys with a property that releases before 1.4 do not know. Such a key with the id "abc" is stored under the
+    /// name "/abc". Older releases then cannot look it up, because a valid id never contains a slash. They still keep its row in their
+    /// snapshots and backups.
     /// </summary>
     public const char ExtendedPrefix = '/';
 

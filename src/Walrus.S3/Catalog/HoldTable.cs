@@ -79,15 +79,16 @@ internal static class HoldTable
         """;
 
     /// <summary>
-    /// Finds the first active backup hold that was added after the catalog was restored. Returns the hold's number, or 0 if there is no
-    /// such hold.
+    /// After a restore, finds the active holds that the restored backup did not contain, which belong to newer backups. Returns the lowest
+    /// of their numbers, or 0 if there are none.
     /// </summary>
     public static Task<long> FindHoldUnknownToBackupAsync(this SqlSession db) =>
         db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
 
     /// <summary>
-    /// Puts a backup hold on each given blob that S3 might delete after a catalog restore. Skips the blobs of public buckets, because
-    /// backups already contain the public files. Call <see cref="ApplyHolds"/> afterwards.
+    /// After an older backup is restored, S3 might delete blobs that newer backups still need. This method puts a hold on the given blobs
+    /// if they are at that risk. It skips blobs that may contain public files, because backups already contain those files. Call
+    /// <see cref="ApplyHolds"/> afterwards.
     /// </summary>
     public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
     {

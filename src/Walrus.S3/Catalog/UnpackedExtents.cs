@@ -42,8 +42,8 @@ internal static class UnpackedExtents
         ExtentTable.Reader.Read, blob);
 
     /// <summary>
-    /// A restore copied these extents from the blob into the database. This method points them back at the blob, unless the blob is being
-    /// deleted. It always removes the blob's rows from the <c>unpacked</c> table.
+    /// Points the extents back at their original blob, and drops the copies that a restore put in the database. If the blob is being
+    /// deleted, the extents stay in the database. Either way, removes the blob's rows from <c>unpacked</c>.
     /// </summary>
     public static async Task ReturnToBlobAsync(this SqlSession db, ObjectId blob, long[] extents)
     {

@@ -57,8 +57,8 @@ public sealed class FailingFileSystemTests : IAsyncLifetime
             await _disk.ExhaustPoolAsync();
             await Assert.ThrowsAnyAsync<StorageException>(() => journal.AppendAsync(1, [Content]).AsTask());
 
-            // Acquiring the writer must fail, because it recovers the journal by writing the record again. Repeating only the sync would
-            // report success without saving the record.
+            // Acquiring the writer recovers the journal by writing the record again. That must fail, because the disk is still out of
+            // space. If recovery only repeated the sync, it would report success without saving the record.
             await Assert.ThrowsAsync<IOException>(() => journal.AcquireWriterAsync().AsTask());
             Assert.Equal(1, await journal.GetHeadAsync());
         }

@@ -133,18 +133,19 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Returns whether nodes may now erase the slivers of blobs that a ledger change has removed. Normally, they must wait until every
-    /// recently updated recovery copy contains that change.
+    /// Returns whether nodes may erase the slivers of a removed blob. They wait until the removal has reached the recovery copies, so that
+    /// a restored ledger does not list an erased blob.
     /// </summary>
     private bool Allows(Func<LedgerPlace, bool> hasChange)
     {
         if (_holders is not { } holders)
             return false;
+
+        // Wait only for the copies that are keeping up with the ledger.
         if (Array.FindAll(holders, static copy => copy.IsRecent) is [_, ..] recent)
             return recent.All(HasChange);
 
-        // No recovery copy is up to date. Limit the wait for a copy to catch up. Waiting prevents the server from erasing slivers, which it
-        // must do to free space on full disks.
+        // Every copy is lagging. Wait for one of them, but not forever: if the disks are full, the server must erase slivers to free space.
         return holders.Any(HasChange)
             || holders.All(static copy => copy.HasFailed)
             || _source.Time.GetElapsedTime(Volatile.Read(ref _recentAt)) > _source.Limits.Alarm;
@@ -188,10 +189,7 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         return [.. kept, .. candidates.Take(Wanted - kept.Count(static copy => !copy.IsStalled))];
     }
 
-    /// <summary>
-    /// Takes the final recovery point at shutdown. Even empty blocks must be copied this time, so that a restored ledger is not behind the
-    /// storage nodes.
-    /// </summary>
+    /// <summary>Takes the final recovery point at shutdown.</summary>
     private async Task<RecoveryPoint?> TakeLastPointAsync(CancellationToken limit)
     {
         try
@@ -200,6 +198,9 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
             RecoveryPoint? last = await _points.TakeAsync(limit);
             if (_points.NamesFailure is { } failure)
                 LogUnfinished(_logger, failure);
+
+            // While the server runs, a copy may lack the latest blocks if they are empty. At shutdown, require every block, so that a
+            // restored ledger is not behind the storage nodes.
             return last is null ? null : last with { NeededPosition = last.Place.Position };
         }
         catch (Exception failure)

@@ -20,8 +20,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     public int Held => Members.Sum(static member => member.Held);
 
     /// <summary>
-    /// The number of shards available for storing a blob. This is the smaller of two counts: the shards of nodes that vote, and the shards
-    /// of nodes that accept uploads.
+    /// The number of shards available for storing a blob. A write needs nodes that vote on ledger blocks, and nodes that accept uploads.
+    /// This is the shard count of whichever group has fewer shards.
     /// </summary>
     public int Writable => Math.Min(CountShards(static member => member.Votes), CountShards(static member => member.AcceptsUploads));
 
@@ -90,8 +90,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // Nodes report only a sample of their unreadable blobs, so the sample alone cannot prove that blobs with the full encoding are
-        // intact. Therefore also require that this encoding can tolerate one more failure.
+        // Nodes report only a sample of their unreadable blobs. Even if the whole sample is compact, a full blob may be unreadable. So
+        // assume that full blobs are intact only if they still have redundancy to spare (fullReads > 0).
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 

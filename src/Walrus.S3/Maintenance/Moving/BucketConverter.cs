@@ -58,8 +58,8 @@ internal sealed class BucketConverter(
 
         bool isHeld = await catalog.QueryAsync(db => db.IsAnyHeldAsync([.. blobs.Select(static blob => blob.Id)]));
 
-        // A conversion that increases disk usage must leave room for uploads. Only a conversion that saves space may use the free space
-        // that is kept in reserve.
+        // Disk usage grows if the files get the full encoding, or if a backup hold keeps their old blobs. Such a conversion must leave room
+        // for uploads. Any other conversion saves space, so it may use the reserve.
         plan = plan with { Grows = isHeld || wanted == BucketEncoding.Full };
         string remedy = isHeld ? "Release the hold of a backup, which keeps the old blobs" : "Delete objects";
         return budget.FindShortage(budget.DemandOfFiles(blobs[0].Live, plan)) is { } shortage

@@ -100,13 +100,12 @@ public sealed class DiskSimulationCampaign
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
 
-            // Let two epochs pass before filling the server, so that nodes delete their old shards and update their capacity. The capacity
-            // can be wrong after Accident.Kill, which runs a separate server process that measures the real disk instead of the simulated
-            // disks.
+            // Let two epochs pass before filling the server, so that nodes delete their old shards and measure their capacity again.
+            // Accident.Kill may have left a wrong capacity: its separate server process sees the real disk, not the simulated ones.
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
-            // Give every node the same number of shards. With an uneven split, some nodes have one extra shard. If such a node dies,
-            // rounding could move that shard to a node that has no space.
+            // Use a shard count that divides evenly among the nodes. Otherwise, a dead node might hold a leftover shard, which the ledger
+            // could reassign to a node that has no space for it.
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 
