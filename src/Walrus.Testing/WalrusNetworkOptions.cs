@@ -89,7 +89,7 @@ public sealed record WalrusNetworkOptions
     /// <summary>The settings of the S3 interface.</summary>
     public S3Settings S3 { get; init; } = new();
 
-    /// <summary>The capacity that each node offers, in encoded bytes.</summary>
+    /// <summary>The total capacity of all nodes, in encoded bytes.</summary>
     internal long NodeCapacity { get; init; } = 1L << 40;
 
     /// <summary>Creates the disk of each node.</summary>

@@ -9,7 +9,7 @@ namespace Walrus.Hosting.Recovery;
 /// <param name="PassedOver">The copies that have a longer journal than the chosen one, but were rejected as damaged.</param>
 internal sealed record SelectedCopies(StoredCopy Ledger, StoredCopy? Names, SavedState State, List<StoredCopy> PassedOver);
 
-/// <summary>Verifies one network's recovery copies, and chooses the valid copy with the longest journal. Changes nothing.</summary>
+/// <summary>Verifies one network's recovery copies, and chooses which ones to restore from. Changes nothing.</summary>
 /// <param name="copies">The copies, the longest first.</param>
 internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progress, CancellationToken cancellationToken)
 {

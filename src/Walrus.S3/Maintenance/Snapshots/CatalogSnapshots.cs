@@ -101,7 +101,7 @@ internal sealed class CatalogSnapshots(
         return await DeleteUnneededAsync(cancellationToken) || await deleter.GiveUpDeletedObjectsAsync(cancellationToken) > 0;
     }
 
-    /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns false if there are none.</summary>
+    /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns whether it freed any space.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
         // TidyAsync can make space available too. Uploads see only the first page of the account's list of reservations. Tidying shortens
