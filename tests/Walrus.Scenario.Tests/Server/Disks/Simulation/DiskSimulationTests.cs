@@ -18,7 +18,6 @@ public sealed class DiskSimulationTests
     [Suite(Suite.Disks)]
     [InlineData(2, 4, 4, Accident.Backup, Accident.ReadOnly, Accident.Backup, Accident.Time)]
     [InlineData(3, 4, 4, Accident.Unplug, Accident.Swap, Accident.Blank)]
-    [InlineData(5, 4, 2, Accident.Time, Accident.Backup, Accident.Full, Accident.Backup, Accident.Time)]
     [InlineData(8, 5, 5, Accident.Convert, Accident.DeadForDays)]
     [InlineData(9, 4, 6, Accident.Convert, Accident.Crowding, Accident.DeadForDays)]
     [InlineData(11, 4, 4, Accident.Convert, Accident.BadSectors)]
@@ -27,6 +26,8 @@ public sealed class DiskSimulationTests
     [InlineData(
         926914535, 4, 2,
         Accident.OlderCopy, Accident.AllBlank, Accident.Blank, Accident.Full, Accident.OlderCopy, Accident.BadSectors, Accident.BadSectors)]
+    [InlineData(
+        1043475326, 4, 4, Accident.Time, Accident.Backup, Accident.Swap, Accident.Full, Accident.Full, Accident.Backup, Accident.Time)]
     public Task Servers_of_several_layouts_recover(int seed, int nodes, int disks, params Accident[] accidents) =>
         DiskSimulation.RunAsync(seed, new Layout(nodes, disks), accidents);
 
