@@ -89,7 +89,7 @@ public sealed record WalrusNetworkOptions
     /// <summary>The settings of the S3 interface.</summary>
     public S3Settings S3 { get; init; } = new();
 
-    /// <summary>The capacity that each node offers, in encoded bytes.</summary>
+    /// <summary>The total capacity of the founding nodes, in encoded bytes. Each node offers an equal share.</summary>
     internal long NodeCapacity { get; init; } = 1L << 40;
 
     /// <summary>Creates the disk of each node.</summary>

@@ -41,8 +41,8 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
         if (compact.Count == 1)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
 
-        // Backups assume that an object in a compact bucket without Object Lock stays in its blob. So the source object must not share its
-        // bytes with a copy that can be locked: locking the copy would move the bytes to a new blob.
+        // Locking the copy would move the shared bytes to a new blob. That would break backups of the source bucket. They expect a large
+        // object in a compact bucket to stay in its blob, unless the bucket has Object Lock.
         if (compact.Contains((target, true)) && compact.Contains((source, false)))
             throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }

@@ -14,7 +14,7 @@ namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>Records how much of S3's change log a recovery copy contains.</summary>
 /// <param name="End">The end of the copied log.</param>
-/// <param name="Position">The number of records in the ledger's journal when the log was copied.</param>
+/// <param name="Position">The position in the ledger's journal that matches the end of the copied log.</param>
 /// <param name="Time">When the log was copied.</param>
 internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
 {

@@ -133,8 +133,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Returns whether nodes may erase the slivers of a removed blob. They wait until the removal has reached the recovery copies, so that
-    /// a restored ledger does not list an erased blob.
+    /// Returns whether nodes may erase the slivers of a removed blob or a reassigned shard. Nodes normally wait until that change has
+    /// reached the recovery copies, so that a restored ledger does not need erased slivers.
     /// </summary>
     private bool Allows(Func<LedgerPlace, bool> hasChange)
     {

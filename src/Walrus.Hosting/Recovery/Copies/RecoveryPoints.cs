@@ -42,7 +42,10 @@ internal sealed class RecoveryPoints(
     private bool HasNames => parts.S3 is not null && !options.IsCluster
         && (services.GetRequiredService<ISqlEngine>().MayExist || services.GetRequiredService<BlobAccount>().WasUsed);
 
-    /// <summary>Captures the ledger and S3's catalog. Returns null while it is waiting for an unreadable catalog to recover.</summary>
+    /// <summary>
+    /// Captures the ledger and S3's catalog. Returns null while waiting for an unreadable catalog to recover. If the catalog stays
+    /// unreadable, captures only the ledger.
+    /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {
         long timestamp = _time.GetTimestamp();
@@ -81,7 +84,9 @@ internal sealed class RecoveryPoints(
         return Math.Max(MinLogGrowth, shares.Append(options.Hardware.Measure(options.DataFolder!).Free / 10).Min());
     }
 
-    /// <summary>Returns true if the blocks between two positions have no transactions, start no epoch and expire no blobs.</summary>
+    /// <summary>
+    /// Returns true if the journal has only empty blocks between two positions, and those blocks start no epoch and expire no blobs.
+    /// </summary>
     private async Task<bool> IsIdleAsync(LedgerPlace from, LedgerPlace to, CancellationToken cancellationToken)
     {
         if (from.Position == to.Position)

@@ -21,7 +21,7 @@ internal sealed class StoreBudget(
 
     // Fractions of the network's capacity:
     // - MaxReserveShare is the upper limit of the reserve.
-    // - UploadShare must stay free for uploads when maintenance moves files into blobs that take more space.
+    // - UploadShare must stay free for uploads if moving files increases the used space, for example because a hold keeps the old blobs.
     // - PlentifulShare must be free for IsPlentiful to be true.
     private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
 
