@@ -3,7 +3,6 @@ using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
-using Walrus.Ledger;
 using Walrus.Ledger.Queries;
 
 namespace Walrus.Node.Healing;
@@ -161,24 +160,5 @@ internal sealed partial class RepairPass(
     {
         [LoggerMessage(3, LogLevel.Information, "Node {Node} has failed to repair {Count} blobs in a row, and slows down.")]
         public static partial void Failing(ILogger logger, string node, int count, Exception failure);
-    }
-}
-
-internal static class CertifiedPages
-{
-    private const int PageSize = 256;
-
-    /// <summary>Lists the blobs that were certified between two event positions. The replica is locked for one page at a time.</summary>
-    public static IEnumerable<CertifiedBlob> ListCertified(this LedgerReplica replica, ulong from, ulong until, bool isCompactOnly = false)
-    {
-        while (from < until && replica.Read(ReadPage) is [.., var last] page)
-        {
-            foreach (CertifiedBlob blob in page.TakeWhile(blob => blob.Position < until))
-                yield return blob;
-            from = last.Position + 1;
-        }
-
-        IReadOnlyList<CertifiedBlob> ReadPage(LedgerMachine machine) =>
-            isCompactOnly ? machine.CompactBlobs(from, PageSize) : machine.CertifiedBlobs(from, PageSize);
     }
 }

@@ -31,9 +31,9 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 [PreferLocalPlacement]
 internal sealed class BucketGrain(
     FilePacker packer, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
-    CatalogFence fence, BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics, LedgerReplica replica, NetworkClock clock,
-    SharingCheck sharing, BucketConverter converter, BlobMerger merger, BlobDeleter deleter, Traffic traffic, BlobRewriter rewriter,
-    StoreBudget budget, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    CatalogFence fence, ErasedSnapshots erased, BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics,
+    LedgerReplica replica, NetworkClock clock, SharingCheck sharing, BucketConverter converter, BlobMerger merger, BlobDeleter deleter,
+    Traffic traffic, BlobRewriter rewriter, StoreBudget budget, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
     // Retries are delayed because an upload that fails to reach a quorum still pays for its registration. The delay doubles up to three
     // times.
@@ -60,6 +60,7 @@ internal sealed class BucketGrain(
             done += packed;
             if (packed == 0 || !budget.HasManyWaitingFiles)
                 done += await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
+            done += await RunAsync("check", () => erased.CheckIfDueAsync(stopping), RetryPause);
             return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
         }
 

@@ -21,9 +21,6 @@ internal sealed class SweepProgress
 
     /// <summary>The number of audits, including the current one, that run at full speed because events were missed.</summary>
     public int UrgentAudits { get; set; }
-
-    /// <summary>Whether the snapshots still need to be checked by <see cref="ErasedSnapshots"/>.</summary>
-    public bool IsSnapshotCheckDue { get; set; }
 }
 
 /// <summary>
@@ -31,9 +28,8 @@ internal sealed class SweepProgress
 /// audit runs faster when the events do not cover all changes, such as after the catalog or the ledger is restored.
 /// </summary>
 internal sealed partial class Reconciler(
-    S3Setup setup, CatalogDatabase catalog, ProgressTable saved, BlobAccount account, AccountEvents events, BlobComparison comparison,
-    SnapshotRetention retention, ErasedSnapshots erased, BlobDeleter deleter, SpareSpace spare, NetworkClock clock,
-    ILogger<Reconciler> logger)
+    CatalogDatabase catalog, ProgressTable saved, BlobAccount account, AccountEvents events, BlobComparison comparison,
+    SnapshotRetention retention, BlobDeleter deleter, SpareSpace spare, NetworkClock clock, ILogger<Reconciler> logger)
 {
     private const int MaxEventPages = 100, UrgentAuditPages = 10, MaxAuditPages = 100;
 
@@ -47,8 +43,6 @@ internal sealed partial class Reconciler(
     private (DateTimeOffset Time, Epoch Epoch, long Failures) _due;
 
     public int PageSize { get; set; } = 1000;
-
-    private bool IsFirstSweep => _due == default;
 
     // Blobs are renewed halfway through their lifetime, so an error that is found within a quarter of that lifetime is harmless.
     private uint SafeEpochs => Math.Max(account.MaxEpochs / 4, 1);
@@ -70,8 +64,6 @@ internal sealed partial class Reconciler(
         int corrected = await FollowEventsAsync(progress, end, cancellationToken);
         corrected += await comparison.CorrectRowsAsync(await catalog.QueryAsync(db => db.FindLostBlobsAsync(PageSize)), cancellationToken);
         corrected += await AuditAsync(progress, cancellationToken);
-        if (progress.IsSnapshotCheckDue || (setup.LedgerWasRestored && IsFirstSweep))
-            progress.IsSnapshotCheckDue = !await erased.TryDiscardAsync(cancellationToken);
         await saved.SaveAsync(BlobTable.NoBucket, stamp, progress, cancellationToken);
 
         int exposed = await catalog.WriteAsync(TidyRowsAsync, cancellationToken);
@@ -115,7 +107,6 @@ internal sealed partial class Reconciler(
             LogGap(lost.Next);
         progress.Events = await events.FindEndAsync(cancellationToken);
         progress.UrgentAudits = progress.Row == 0 ? 1 : 2;
-        progress.IsSnapshotCheckDue = true;
     }
 
     /// <summary>

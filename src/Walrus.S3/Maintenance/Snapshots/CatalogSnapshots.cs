@@ -62,6 +62,8 @@ internal sealed class CatalogSnapshots(
 
     public Task TakeAsync(CancellationToken cancellationToken) => TakeIfAsync(static _ => true, cancellationToken);
 
+    public Task TakeFullAsync(CancellationToken cancellationToken) => TakeIfAsync(static _ => true, Scope.Full, cancellationToken);
+
     public Task<bool> TakeIfChangedAsync(CancellationToken cancellationToken) => TakeIfAsync(IsBehind, cancellationToken);
 
     public Task<bool> TakeIfDueAsync(CancellationToken cancellationToken) => TakeIfAsync(

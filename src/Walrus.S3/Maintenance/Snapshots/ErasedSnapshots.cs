@@ -1,69 +1,124 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Maintenance.Moving;
-using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Snapshots;
 
 /// <summary>
-/// Cleans up snapshots after a restore. A restored ledger can list snapshots that the nodes have erased since the backup. The nodes would
-/// fail their challenges for those blobs, and a new snapshot might build on one of them.
+/// Checks after each start that the nodes still have S3's snapshots. A restored ledger can list snapshots that were erased after its
+/// backup. Without this check, the nodes would fail their challenges for those blobs, and a new snapshot might build on one of them.
 /// </summary>
 internal sealed partial class ErasedSnapshots(
-    CatalogDatabase catalog, SnapshotIndex index, MovePause pause, Func<SliverCensus> startCensus, ILogger<ErasedSnapshots> logger)
+    CatalogDatabase catalog, CatalogSnapshots snapshots, SnapshotIndex index, LedgerReplica replica, Func<SliverCensus> startCensus,
+    NetworkClock clock, ILogger<ErasedSnapshots> logger)
 {
+    private const int SampleSize = 4, MaxDoublings = 5;
+
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(10);
+
+    private DateTimeOffset _due;
+    private int _attempts;
+
     /// <summary>
-    /// Marks erased snapshots for deletion, but only once the current snapshot is intact. Returns false if the check must be repeated
-    /// later.
+    /// Replaces the current snapshot if it is missing, and marks erased snapshots for deletion. Returns the number of marked blobs.
     /// </summary>
-    public async Task<bool> TryDiscardAsync(CancellationToken cancellationToken)
+    public async Task<int> CheckIfDueAsync(CancellationToken cancellationToken)
     {
-        SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
-        List<SnapshotLink> all = index.ListBlobs(await index.ListHeadsAsync(cancellationToken));
-        if (all is [])
-            return true;
-        if (index.ChainOf(state.Head) is not [_, ..] current)
-            return false;
+        if (clock.GetUtcNow() < _due || await FindCurrentChainAsync() is [])
+            return 0;
 
         SliverCensus census = startCensus();
-        Findings findings = await CheckAsync(current, census, cancellationToken);
-        if (findings.Erased is not [])
+        bool isCurrentIntact = await TrySecureCurrentAsync(census, cancellationToken);
+        _due = clock.GetUtcNow() + FirstRetry * (1 << Math.Min(_attempts++, MaxDoublings));
+        if (!isCurrentIntact)
+            return 0;
+
+        Findings old = await SurveyAsync(await ListSupersededAsync(cancellationToken), census, cancellationToken);
+        if (old.Missing is not [])
         {
-            await catalog.WriteAsync(db => SnapshotState.RecordRestored(db, state.Taken), cancellationToken);
-            LogReplacing();
+            if (!await HasOriginalDisksAsync(old.Missing, census, cancellationToken))
+                return 0;
+            await catalog.WriteAsync(
+                db => db.DiscardSnapshotsAsync(old.Missing.Select(static link => BlobNetwork.Place(link.Blob, bytes: 0))),
+                cancellationToken);
+            LogDiscarded(old.Missing.Count);
         }
 
-        if (findings is not { Erased: [], IsCertain: true })
-            return false;
-
-        IEnumerable<SnapshotLink> superseded = all.ExceptBy(current.Select(static link => link.Blob.Id), static link => link.Blob.Id);
-        findings = await CheckAsync(superseded, census, cancellationToken);
-        if (findings.Erased is not [])
-        {
-            await catalog.WriteAsync(db => db.DiscardSnapshotsAsync(findings.Erased), cancellationToken);
-            LogDiscarded(findings.Erased.Count);
-        }
-
-        return findings.IsCertain;
+        if (old.IsCertain)
+            _due = DateTimeOffset.MaxValue;
+        return old.Missing.Count;
     }
 
-    private async Task<Findings> CheckAsync(IEnumerable<SnapshotLink> links, SliverCensus census, CancellationToken cancellationToken)
+    /// <summary>Takes a full snapshot if part of the current one is missing. Returns true if the current snapshot is now intact.</summary>
+    private async Task<bool> TrySecureCurrentAsync(SliverCensus census, CancellationToken cancellationToken)
     {
-        List<Placement> erased = [];
+        Findings current = await SurveyAsync(await FindCurrentChainAsync(), census, cancellationToken);
+        if (current.Missing is [])
+            return current.IsCertain;
+
+        LogReplacing();
+        await snapshots.TakeFullAsync(cancellationToken);
+        return await SurveyAsync(await FindCurrentChainAsync(), census, cancellationToken) is { Missing: [], IsCertain: true };
+    }
+
+    /// <summary>
+    /// Returns whether the nodes still use the disks that once held these snapshots. Blank or outdated disks would lack other blobs too, so
+    /// this method checks a sample of the blobs that were stored earlier.
+    /// </summary>
+    private async Task<bool> HasOriginalDisksAsync(List<SnapshotLink> missing, SliverCensus census, CancellationToken cancellationToken)
+    {
+        List<BlobId> sample = SampleEarlierBlobs([.. missing.Select(static link => link.Blob.BlobId)]);
+        foreach (BlobId blob in sample)
+        {
+            if (await census.CheckAsync(blob, cancellationToken) is not null)
+                return false;
+        }
+
+        return sample is not [];
+    }
+
+    /// <summary>Returns the network's oldest blobs, and those that were certified just before the newest missing blob.</summary>
+    private List<BlobId> SampleEarlierBlobs(HashSet<BlobId> missing)
+    {
+        ulong end = replica.Read(machine => missing.Max(blob => machine.FindBlob(blob)?.CertifiedPosition)) ?? 0;
+
+        // The ledger lists blobs only from old to new, so widen the range until it has enough of them.
+        ulong width = Math.Min(1, end);
+        while (width < end && !ListFrom(end - width).Skip(SampleSize - 1).Any())
+            width = Math.Min(2 * width, end);
+        return [.. ListFrom(0).Take(SampleSize).Union(ListFrom(end - width).TakeLast(SampleSize))];
+
+        IEnumerable<BlobId> ListFrom(ulong start) =>
+            replica.ListCertified(start, end).Select(static blob => blob.BlobId).Where(blob => !missing.Contains(blob));
+    }
+
+    private async Task<List<SnapshotLink>> FindCurrentChainAsync() =>
+        index.ChainOf((await catalog.QueryAsync(SnapshotState.ReadAsync)).Head);
+
+    private async Task<List<SnapshotLink>> ListSupersededAsync(CancellationToken cancellationToken)
+    {
+        List<SnapshotLink> all = index.ListBlobs(await index.ListHeadsAsync(cancellationToken));
+        List<SnapshotLink> current = await FindCurrentChainAsync();
+        return [.. all.ExceptBy(current.Select(static link => link.Blob.Id), static link => link.Blob.Id)];
+    }
+
+    private static async Task<Findings> SurveyAsync(List<SnapshotLink> links, SliverCensus census, CancellationToken cancellationToken)
+    {
+        List<SnapshotLink> missing = [];
         bool isCertain = true;
         foreach (SnapshotLink link in links)
         {
             BlobTrouble? trouble = await census.CheckAsync(link.Blob.BlobId, cancellationToken);
             if (trouble is { IsLost: true })
-                erased.Add(BlobNetwork.Place(link.Blob, bytes: 0));
+                missing.Add(link);
             else if (trouble is not null)
                 isCertain = false;
         }
 
-        // If the wrong disks are mounted, the missing snapshots may still be on the right ones.
-        bool mayBeElsewhere = erased is not [] && await pause.FindCauseAsync(cancellationToken) is not null;
-        return mayBeElsewhere ? new Findings([], IsCertain: false) : new Findings(erased, isCertain);
+        return new Findings(missing, isCertain);
     }
 
     [LoggerMessage(1, LogLevel.Warning, "The nodes no longer have S3's last snapshot, so a full snapshot will replace it.")]
@@ -72,6 +127,6 @@ internal sealed partial class ErasedSnapshots(
     [LoggerMessage(2, LogLevel.Information, "S3 deletes {Count} blobs of superseded snapshots, because the nodes no longer have them.")]
     private partial void LogDiscarded(int count);
 
-    /// <summary>The result of asking the nodes about some blobs. It is certain if every blob is either intact or erased.</summary>
-    private sealed record Findings(List<Placement> Erased, bool IsCertain);
+    /// <summary>The result of asking the nodes about some blobs. It is certain if every blob is either intact or missing.</summary>
+    private sealed record Findings(List<SnapshotLink> Missing, bool IsCertain);
 }

@@ -5,6 +5,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Challenges;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Tests.Networks;

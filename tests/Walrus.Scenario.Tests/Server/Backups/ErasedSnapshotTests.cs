@@ -1,11 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
 using Walrus.Grains.Nodes;
-using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
-using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Tests;
 using Walrus.Server.Tests.Disks;
@@ -48,42 +45,87 @@ public sealed class ErasedSnapshotTests(Networks networks)
 
         network.Options.Add("--ledger-was-restored");
         await network.StartAsync();
+        await network.StopAsync();
+        network.Options.Remove("--ledger-was-restored");
+        await network.StartAsync();
 
         await AssertRecoversAsync(network, erased);
     }
 
-    [Fact]
-    public async Task A_missing_snapshot_is_deleted_only_after_a_restore_and_when_the_nodes_can_be_trusted()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(6)]
+    public async Task Blank_or_outdated_disks_delete_no_snapshots(int uploadsOnDisks)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
-        for (int round = 0; round < 3; round++)
-        {
-            await bucket.PutAsync("key", [1]);
-            await bucket.WaitAsync(minutes: 20);
-        }
+        await UploadAsync(bucket, uploadsOnDisks);
+        BlobId[] onDisks = ListBlobs();
+        await UploadAsync(bucket, count: 2);
+        BlobId[] before = await ListSnapshotsAsync(network.Services(0));
+        await EraseAsync(network, ListBlobs().Except(onDisks));
 
-        await bucket.WaitAsync(minutes: 60);
-        BlobId[] all = await ListSnapshotsAsync(network.Services(0));
-        await Task.WhenAll(network.Nodes.Select(async node => await node.Store.DeleteBlobAsync(all[0], CancellationToken.None)));
-        await AssertRemainAsync(all);
+        Assert.Equal(before, (await CheckAsync(bucket, StartCheck(network)))[..^1]);
+
+        // At the next start, the nodes have the replacement snapshot. That must not count as evidence for the right disks.
+        Assert.Equal(before, (await CheckAsync(bucket, StartCheck(network)))[..^1]);
+
+        BlobId[] ListBlobs() => [.. bucket.OwnedBlobs().Concat(bucket.OwnedBlobs(snapshots: true)).Select(static blob => blob.BlobId)];
+    }
+
+    [Fact]
+    public async Task A_missing_snapshot_is_kept_if_no_earlier_blob_can_identify_the_disks()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.WaitAsync(minutes: 5);
+        BlobId only = Assert.Single(await ListSnapshotsAsync(network.Services(0)));
+        await EraseAsync(network, [only]);
+
+        Assert.Contains(only, await CheckAsync(bucket, StartCheck(network)));
+    }
+
+    [Fact]
+    public async Task The_check_waits_for_stopped_nodes_and_then_deletes_only_the_erased_snapshot()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await UploadAsync(bucket, count: 3);
+        await bucket.Service<CatalogSnapshots>().TakeFullAsync(CancellationToken.None);
+        BlobId[] before = await ListSnapshotsAsync(network.Services(0));
+        await EraseAsync(network, [before[2]]);
+        ErasedSnapshots check = StartCheck(network);
 
         await Task.WhenAll(network.Nodes.Take(2).Select(static node => node.StopAsync()));
-        await bucket.Service<CatalogDatabase>().WriteAsync(static db => ProgressTable.Forget(db, BlobTable.NoBucket), default);
-        await AssertRemainAsync(all);
+        Assert.Equal(before, await CheckAsync(bucket, check));
 
-        bucket.Service<HealthRegistry>().Report(MovePause.DisksReplaced, "The disks were replaced.");
         await Task.WhenAll(network.Nodes.Take(2).Select(static node => node.StartAsync()));
-        await AssertRemainAsync(all);
+        Assert.Equal(before.Except([before[2]]), await CheckAsync(bucket, check));
+    }
 
-        bucket.Service<HealthRegistry>().Report(MovePause.DisksReplaced, reason: null);
-        await AssertRemainAsync(all[1..]);
-
-        async Task AssertRemainAsync(BlobId[] expected)
+    /// <summary>Uploads objects, and lets maintenance take a snapshot after each one.</summary>
+    private static async Task UploadAsync(TestBucket bucket, int count)
+    {
+        for (int upload = 0; upload < count; upload++)
         {
-            await bucket.WaitAsync(minutes: 10);
-            Assert.Equal(expected, await ListSnapshotsAsync(network.Services(0)));
+            await bucket.PutAsync($"{Guid.NewGuid()}", TestBucket.Bytes(100_000));
+            await bucket.WaitAsync(minutes: 20);
         }
+    }
+
+    private static Task EraseAsync(WalrusNetwork network, IEnumerable<BlobId> blobs) => Task.WhenAll(
+        from blob in blobs from node in network.Nodes select node.Store.DeleteBlobAsync(blob, CancellationToken.None).AsTask());
+
+    /// <summary>Creates the check that a restarted server would run.</summary>
+    private static ErasedSnapshots StartCheck(WalrusNetwork network) =>
+        ActivatorUtilities.CreateInstance<ErasedSnapshots>(network.Services(0));
+
+    /// <summary>Runs the check and a sweep, and returns the remaining snapshots.</summary>
+    private static async Task<BlobId[]> CheckAsync(TestBucket bucket, ErasedSnapshots check)
+    {
+        await check.CheckIfDueAsync(CancellationToken.None);
+        await bucket.WaitAsync(minutes: 10);
+        return await ListSnapshotsAsync(bucket.Network.Services(0));
     }
 
     private static async Task<BackupNetwork> StartAsync()
