@@ -45,8 +45,8 @@ public sealed record WalrusNetworkOptions
     public bool OpenNetwork { get; init; }
 
     /// <summary>
-    /// Whether an absent node may keep its shards, as in production, for example if the other nodes have no space for them. This enables
-    /// the ledger features <c>KeptShards</c> and <c>OpenNetwork</c>.
+    /// Whether an absent node keeps its shards while they cannot be moved safely. This enables <c>KeptShards</c> and <c>OpenNetwork</c>,
+    /// which production networks have by default.
     /// </summary>
     internal bool KeepsShards { get; init; }
 

@@ -224,8 +224,7 @@ internal sealed record ProcessStatusBody(
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 
     /// <summary>
-    /// Describes a problem that this process reported. For a disk problem that was reported without a reason, the description lists the
-    /// affected disks and how to fix them.
+    /// Describes a problem of this process. If a disk problem has no <c>Reason</c>, builds the text from the affected disks.
     /// </summary>
     public string Describe(ActiveProblemBody problem)
     {

@@ -75,8 +75,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // A new loss normally means that the operator is removing a working disk. Records from release 1.3, which have no shard counts,
-        // are an exception: there, the disk of a healing node may have failed earlier.
+        // If a node's store has gone missing since the last run, assume that the operator removed a working disk. Do not assume this for a
+        // node that release 1.3 recorded as healing, because its disk may have failed earlier. Such records have no shard counts.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
 
         // Do not count the shards of nodes that have lost a whole store (Rebuilding). If a working disk is being removed, be stricter, and

@@ -13,8 +13,8 @@ using Walrus.Storage;
 namespace Walrus.Hosting.Disks;
 
 /// <summary>
-/// Records how complete each node's data is, so that the server can decide whether a disk is safe to replace. Also gives
-/// <c>BlobRebuilder</c> the epoch in which the server last started with <c>--disks-were-replaced</c>.
+/// Records how complete each node's data is, so that the server can decide whether a disk is safe to replace. Also tells
+/// <c>BlobRebuilder</c> when the disks were last replaced.
 /// </summary>
 internal sealed partial class HealingRecorder(
     ProcessDisks disks, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica,

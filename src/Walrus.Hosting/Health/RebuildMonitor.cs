@@ -80,8 +80,7 @@ internal sealed class RebuildMonitor(
         !ListShards(node).IsEmpty && node.Store.GetStatistics().Blobs == 0 && replica.Read(static machine => machine.CertifiedCount > 0);
 
     /// <summary>
-    /// Returns whether a node that uses <c>--disks</c> no longer owns any shards, although it has not retired. Such a node's disks are
-    /// empty.
+    /// Returns whether a node has lost all its shards without retiring. This applies only to servers that use <c>--disks</c>.
     /// </summary>
     private bool WaitsForShards(LocalNode node) => parts.Disks is not null && replica.Position > 0 && ListShards(node).IsEmpty
         && replica.Read(machine => machine.Nodes().FirstOrDefault(known => known.Name == node.Name))

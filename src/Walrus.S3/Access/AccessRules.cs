@@ -50,7 +50,7 @@ internal static class AccessRules
 
         // These requests need no Allow statement, but a Deny still rejects them:
         // - An action that grants nothing extra.
-        // - Listening for the events of all buckets (ListAllMyBuckets). Access to each bucket is checked later.
+        // - Listening for the events of all buckets, which is checked as ListAllMyBuckets. Access to each bucket is checked later.
         // - Setting tags during an upload, as in MinIO.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
             or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };

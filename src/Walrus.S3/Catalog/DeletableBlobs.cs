@@ -40,8 +40,7 @@ internal static class DeletableBlobs
     private const string IsJustRescued = $"t.state = {Gone} AND t.purge_at IS NOT NULL AND t.id IN (SELECT row_id FROM change)";
 
     /// <summary>
-    /// Returns whether any unused blob is <c>released</c>, which means that it can be deleted without a grace period. The last snapshot may
-    /// still need that blob.
+    /// Returns whether a blob is waiting to be deleted, and needs no grace period. Deleting it may require a new snapshot first.
     /// </summary>
     public static async Task<bool> HasReleasedBlobAsync(this SqlSession db) =>
         await db.NumberAsync($"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 LIMIT 1") != 0;

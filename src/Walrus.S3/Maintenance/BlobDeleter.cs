@@ -38,9 +38,8 @@ internal sealed class BlobDeleter(
     }
 
     /// <summary>
-    /// Deletes a batch of unused blobs from any bucket, except those that the last snapshot needs. An unused blob normally gets a grace
-    /// period, because an unfinished upload may still need it. A blob that is marked as <c>released</c>, for example because its files were
-    /// deleted, gets no grace period.
+    /// Deletes a batch of unused blobs from any bucket. A blob qualifies if it is marked as <c>released</c> or its grace period has ended.
+    /// Blobs that the last snapshot needs are kept.
     /// </summary>
     public Task<int> DeleteReleasedAsync(CancellationToken cancellationToken) =>
         DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);

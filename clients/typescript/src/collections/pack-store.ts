@@ -13,10 +13,7 @@ const PACKS_AT_ONCE = 3;
 /** The journal's key for the collection that was last published with it. */
 export const LAST_PUBLISHED = 'collection';
 
-/**
- * The journal key for the encoding of the last published collection. Asking the network is not enough, because that collection's blobs may
- * be gone.
- */
+/** The key under which the client saves the last collection's encoding. The network may no longer have that collection. */
 export const LAST_ENCODING = 'encoding';
 
 export interface PackOrder extends CallOptions {

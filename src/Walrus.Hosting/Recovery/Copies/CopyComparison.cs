@@ -43,8 +43,8 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
     /// <param name="isNewRestore">Whether this is the first start since that restore.</param>
     public async Task CheckAsync(ILedgerJournal journal, DateTimeOffset? restored, bool isNewRestore, CancellationToken cancellationToken)
     {
-        // Starting with a ledger that is older than a recovery copy requires --ledger-was-restored. A cluster's first start after a restore
-        // is exempt, because the restore command cannot discard the newer copies on other hosts.
+        // If the ledger is older than a recovery copy, the server needs --ledger-was-restored. The restore command avoids that by
+        // discarding the newer copies. It cannot reach other hosts, so a cluster's first start after a restore needs no flag.
         bool isDeliberate = options.LedgerWasRestored || (isNewRestore && options.IsCluster);
         foreach (DateTimeOffset takeover in ListTakeovers().Where(takeover => !(restored >= takeover)))
         {

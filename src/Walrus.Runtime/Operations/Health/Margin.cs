@@ -90,8 +90,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // Nodes report only a sample of their unreadable blobs. Even if the whole sample is compact, a full blob may be unreadable. So
-        // assume that full blobs are intact only if they still have redundancy to spare (fullReads > 0).
+        // Nodes list only a few of their unreadable blobs, so the list does not prove that only compact blobs are affected. Blobs with the
+        // full encoding must also have redundancy left to count as intact.
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 

@@ -80,7 +80,7 @@ internal sealed class StoreBudget(
     public bool CanSave => account.HasSpaceFor(RoomForNextSnapshot);
 
     /// <summary>
-    /// Whether a snapshot is needed to make room for uploads. This happens when the unsaved catalog rows outgrow their part of the reserve.
+    /// Whether uploads need a snapshot to be taken first. Space is reserved for saving the catalog's changes, and they have outgrown it.
     /// </summary>
     public bool MustSave => RoomForEntries(_backlog.UnsavedEntries) > RoomForChanges;
 

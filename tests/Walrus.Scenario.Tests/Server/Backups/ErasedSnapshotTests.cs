@@ -67,7 +67,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
 
         Assert.Equal(before, (await CheckAsync(bucket, StartCheck(network)))[..^1]);
 
-        // At the next start, the nodes have the replacement snapshot. That must not count as evidence for the right disks.
+        // The wrong disks now hold one new snapshot. A second check must still delete nothing.
         Assert.Equal(before, (await CheckAsync(bucket, StartCheck(network)))[..^1]);
 
         BlobId[] ListBlobs() => [.. bucket.OwnedBlobs().Concat(bucket.OwnedBlobs(snapshots: true)).Select(static blob => blob.BlobId)];

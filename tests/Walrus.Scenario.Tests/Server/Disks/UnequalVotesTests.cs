@@ -12,7 +12,7 @@ public sealed class UnequalVotesTests
         SimulatedDisk[] disks = server.AddDisks("a", "b", "c", "d", "e", "f");
         double voteForOneDisk = 0.9 * disks[0].Size;
 
-        // A node with three shards gets two disks, and the other nodes get one. So expect it to vote for twice their capacity.
+        // Nodes with two shards get one disk. Nodes with three shards get two disks, so they offer twice the capacity.
         await server.RestartAsync(disks);
         NetworkStatusBody status = await server.Gateway.WaitForAsync(
             "each node has voted for its own disks",
