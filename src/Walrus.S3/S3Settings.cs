@@ -111,6 +111,12 @@ internal sealed class S3Setup
     public bool HasRecoveryCopies { get; set; }
 
     /// <summary>
+    /// Whether the process was started with <c>--ledger-was-restored</c>. If the catalog and the ledger were rolled back together, S3 has
+    /// no other sign of the restore.
+    /// </summary>
+    public bool LedgerWasRestored { get; init; }
+
+    /// <summary>
     /// The maximum total size of small files in the database. Beyond it, files are stored on the network before they are acknowledged.
     /// </summary>
     public long MaxPendingBytes { get; set; } = 1L << 30;

@@ -49,7 +49,7 @@ internal static class AccessRules
             return null;
 
         // These requests need no Allow statement, but a Deny still rejects them:
-        // - An action that grants nothing extra.
+        // - An action that gives nobody new access, such as setting an ACL that names only the writer.
         // - Listening for the events of all buckets, which is checked as ListAllMyBuckets. Access to each bucket is checked later.
         // - Setting tags during an upload, as in MinIO.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }

@@ -104,6 +104,7 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
         db.ApplyHolds();
         await db.RecountIfStaleAsync(engine);
         ProgressTable.Forget(db, BlobTable.NoBucket);
+        ProgressTable.Forget(db, ProgressTable.SnapshotCheck);
         db.Execute("UPDATE state SET owner = $1", saved.Owner);
     }
 

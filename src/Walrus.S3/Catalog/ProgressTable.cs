@@ -12,6 +12,9 @@ internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
     /// <summary>The key for the progress of the check that follows a change of encoding.</summary>
     public const long SharingCheck = -1;
 
+    /// <summary>The key that records that the snapshots have been checked since the last restore.</summary>
+    public const long SnapshotCheck = -2;
+
     public const string Create = "CREATE TABLE progress (bucket bigint PRIMARY KEY, stamp bigint NOT NULL, document text NOT NULL)";
 
     public static void Forget(SqlSession db, long bucket) => db.Execute("DELETE FROM progress WHERE bucket = $1", bucket);

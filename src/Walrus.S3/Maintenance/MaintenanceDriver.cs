@@ -94,8 +94,12 @@ internal sealed partial class MaintenanceDriver(
     private async Task CheckDatabaseAsync(CancellationToken cancellationToken)
     {
         await replica.WaitForPositionAsync(1, cancellationToken);
-        if (account.WasUsed)
-            await Fence.RequireCurrentAsync(cancellationToken);
+        if (!account.WasUsed)
+            return;
+
+        await Fence.RequireCurrentAsync(cancellationToken);
+        if (setup.LedgerWasRestored)
+            await services.GetRequiredService<ErasedSnapshots>().ScheduleAsync(cancellationToken);
     }
 
     private async Task<StepResult> StepAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)

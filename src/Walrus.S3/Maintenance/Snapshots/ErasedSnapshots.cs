@@ -4,16 +4,17 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Snapshots;
 
 /// <summary>
-/// Checks after each start that the nodes still have S3's snapshots. A restored ledger can list snapshots that were erased after its
+/// Checks after a restore that the nodes still have S3's snapshots. A restored ledger can list snapshots that were erased after its
 /// backup. Without this check, the nodes would fail their challenges for those blobs, and a new snapshot might build on one of them.
 /// </summary>
 internal sealed partial class ErasedSnapshots(
-    CatalogDatabase catalog, CatalogSnapshots snapshots, SnapshotIndex index, LedgerReplica replica, Func<SliverCensus> startCensus,
-    NetworkClock clock, ILogger<ErasedSnapshots> logger)
+    S3Setup setup, CatalogDatabase catalog, ProgressTable progress, CatalogSnapshots snapshots, SnapshotIndex index, LedgerReplica replica,
+    Func<SliverCensus> startCensus, NetworkClock clock, ILogger<ErasedSnapshots> logger)
 {
     private const int SampleSize = 4, MaxDoublings = 5;
 
@@ -23,33 +24,52 @@ internal sealed partial class ErasedSnapshots(
     private int _attempts;
 
     /// <summary>
-    /// Replaces the current snapshot if it is missing, and marks erased snapshots for deletion. Returns the number of marked blobs.
+    /// Asks the nodes for every snapshot. If they lack the current one, takes a new one. If they lack older ones, has the next sweep remove
+    /// those blobs from the ledger. Returns the number of blobs to remove.
     /// </summary>
     public async Task<int> CheckIfDueAsync(CancellationToken cancellationToken)
     {
         if (clock.GetUtcNow() < _due || await FindCurrentChainAsync() is [])
             return 0;
 
-        SliverCensus census = startCensus();
-        bool isCurrentIntact = await TrySecureCurrentAsync(census, cancellationToken);
-        _due = clock.GetUtcNow() + FirstRetry * (1 << Math.Min(_attempts++, MaxDoublings));
-        if (!isCurrentIntact)
-            return 0;
-
-        Findings old = await SurveyAsync(await ListSupersededAsync(cancellationToken), census, cancellationToken);
-        if (old.Missing is not [])
+        // Every restore removes the saved outcome. Without a restore, a missing snapshot means that the disks are wrong or failing.
+        (Outcome? saved, long stamp) = await progress.ReadAsync<Outcome>(ProgressTable.SnapshotCheck);
+        if (saved is not null && !setup.LedgerWasRestored)
         {
-            if (!await HasOriginalDisksAsync(old.Missing, census, cancellationToken))
-                return 0;
-            await catalog.WriteAsync(
-                db => db.DiscardSnapshotsAsync(old.Missing.Select(static link => BlobNetwork.Place(link.Blob, bytes: 0))),
-                cancellationToken);
-            LogDiscarded(old.Missing.Count);
+            _due = DateTimeOffset.MaxValue;
+            return 0;
         }
 
-        if (old.IsCertain)
-            _due = DateTimeOffset.MaxValue;
-        return old.Missing.Count;
+        Outcome outcome = await CheckAsync(cancellationToken);
+        if (outcome.IsFinal)
+            await progress.SaveAsync(ProgressTable.SnapshotCheck, stamp, outcome, cancellationToken);
+        _due = outcome.IsFinal ? DateTimeOffset.MaxValue : clock.GetUtcNow() + FirstRetry * (1 << Math.Min(_attempts++, MaxDoublings));
+        return outcome.Discarded;
+    }
+
+    /// <summary>Records in the database that the check is due, so that it survives a restart.</summary>
+    public Task ScheduleAsync(CancellationToken cancellationToken) =>
+        catalog.WriteAsync(static db => ProgressTable.Forget(db, ProgressTable.SnapshotCheck), cancellationToken);
+
+    private async Task<Outcome> CheckAsync(CancellationToken cancellationToken)
+    {
+        SliverCensus census = startCensus();
+        if (!await TrySecureCurrentAsync(census, cancellationToken))
+            return new Outcome(IsFinal: false);
+
+        Findings old = await SurveyAsync(await ListSupersededAsync(cancellationToken), census, cancellationToken);
+        if (old.Missing is [])
+            return new Outcome(old.IsCertain);
+        if (!await AreEarlierBlobsIntactAsync(old.Missing, census, cancellationToken))
+        {
+            LogKept(old.Missing.Count);
+            return new Outcome(IsFinal: false);
+        }
+
+        IEnumerable<Placement> erased = old.Missing.Select(static link => BlobNetwork.Place(link.Blob, bytes: 0));
+        await catalog.WriteAsync(db => db.DiscardSnapshotsAsync(erased), cancellationToken);
+        LogDiscarded(old.Missing.Count);
+        return new Outcome(old.IsCertain, old.Missing.Count);
     }
 
     /// <summary>Takes a full snapshot if part of the current one is missing. Returns true if the current snapshot is now intact.</summary>
@@ -65,10 +85,11 @@ internal sealed partial class ErasedSnapshots(
     }
 
     /// <summary>
-    /// Returns whether the nodes still use the disks that once held these snapshots. Blank or outdated disks would lack other blobs too, so
-    /// this method checks a sample of the blobs that were stored earlier.
+    /// Checks a sample of the blobs that were stored before the missing snapshots. If the nodes lack those too, the wrong disks may be
+    /// mounted, and the snapshots may still exist on the right ones.
     /// </summary>
-    private async Task<bool> HasOriginalDisksAsync(List<SnapshotLink> missing, SliverCensus census, CancellationToken cancellationToken)
+    private async Task<bool> AreEarlierBlobsIntactAsync(
+        List<SnapshotLink> missing, SliverCensus census, CancellationToken cancellationToken)
     {
         List<BlobId> sample = SampleEarlierBlobs([.. missing.Select(static link => link.Blob.BlobId)]);
         foreach (BlobId blob in sample)
@@ -124,8 +145,14 @@ internal sealed partial class ErasedSnapshots(
     [LoggerMessage(1, LogLevel.Warning, "The nodes no longer have S3's last snapshot, so a full snapshot will replace it.")]
     private partial void LogReplacing();
 
-    [LoggerMessage(2, LogLevel.Information, "S3 deletes {Count} blobs of superseded snapshots, because the nodes no longer have them.")]
+    [LoggerMessage(2, LogLevel.Warning, "S3 deletes {Count} blobs of superseded snapshots, because the nodes no longer have them.")]
     private partial void LogDiscarded(int count);
+
+    [LoggerMessage(
+        3, LogLevel.Warning, "The nodes lack {Count} blobs of superseded snapshots. S3 keeps them until it finds earlier blobs intact.")]
+    private partial void LogKept(int count);
+
+    private sealed record Outcome(bool IsFinal, int Discarded = 0);
 
     /// <summary>The result of asking the nodes about some blobs. It is certain if every blob is either intact or missing.</summary>
     private sealed record Findings(List<SnapshotLink> Missing, bool IsCertain);

@@ -55,7 +55,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
     [Theory]
     [InlineData(0)]
     [InlineData(6)]
-    public async Task Blank_or_outdated_disks_delete_no_snapshots(int uploadsOnDisks)
+    public async Task No_snapshot_is_deleted_if_the_disks_also_lack_earlier_blobs(int uploadsOnDisks)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -65,12 +65,27 @@ public sealed class ErasedSnapshotTests(Networks networks)
         BlobId[] before = await ListSnapshotsAsync(network.Services(0));
         await EraseAsync(network, ListBlobs().Except(onDisks));
 
-        Assert.Equal(before, (await CheckAsync(bucket, StartCheck(network)))[..^1]);
+        Assert.Equal(before, (await CheckAsync(bucket, await ScheduleCheckAsync(network)))[..^1]);
 
         // The wrong disks now hold one new snapshot. A second check must still delete nothing.
-        Assert.Equal(before, (await CheckAsync(bucket, StartCheck(network)))[..^1]);
+        Assert.Equal(before, (await CheckAsync(bucket, await ScheduleCheckAsync(network)))[..^1]);
 
         BlobId[] ListBlobs() => [.. bucket.OwnedBlobs().Concat(bucket.OwnedBlobs(snapshots: true)).Select(static blob => blob.BlobId)];
+    }
+
+    [Fact]
+    public async Task A_restart_without_a_restore_neither_replaces_nor_deletes_missing_snapshots()
+    {
+        await using BackupNetwork network = await StartAsync();
+        BlobId[] before = await ListSnapshotsAsync(network.Services);
+        foreach (LocalNode node in network.Services.GetRequiredService<LocalNodes>().All)
+            await node.Store.DeleteBlobAsync(before[^1], CancellationToken.None);
+        await network.StopAsync();
+
+        await network.StartAsync();
+        await network.AdvanceAsync(TimeSpan.FromMinutes(5));
+
+        Assert.Equal(before, await ListSnapshotsAsync(network.Services));
     }
 
     [Fact]
@@ -82,7 +97,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
         BlobId only = Assert.Single(await ListSnapshotsAsync(network.Services(0)));
         await EraseAsync(network, [only]);
 
-        Assert.Contains(only, await CheckAsync(bucket, StartCheck(network)));
+        Assert.Contains(only, await CheckAsync(bucket, await ScheduleCheckAsync(network)));
     }
 
     [Fact]
@@ -94,7 +109,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
         await bucket.Service<CatalogSnapshots>().TakeFullAsync(CancellationToken.None);
         BlobId[] before = await ListSnapshotsAsync(network.Services(0));
         await EraseAsync(network, [before[2]]);
-        ErasedSnapshots check = StartCheck(network);
+        ErasedSnapshots check = await ScheduleCheckAsync(network);
 
         await Task.WhenAll(network.Nodes.Take(2).Select(static node => node.StopAsync()));
         Assert.Equal(before, await CheckAsync(bucket, check));
@@ -116,9 +131,13 @@ public sealed class ErasedSnapshotTests(Networks networks)
     private static Task EraseAsync(WalrusNetwork network, IEnumerable<BlobId> blobs) => Task.WhenAll(
         from blob in blobs from node in network.Nodes select node.Store.DeleteBlobAsync(blob, CancellationToken.None).AsTask());
 
-    /// <summary>Creates the check that a restarted server would run.</summary>
-    private static ErasedSnapshots StartCheck(WalrusNetwork network) =>
-        ActivatorUtilities.CreateInstance<ErasedSnapshots>(network.Services(0));
+    /// <summary>Creates the check that a server would run after a restore.</summary>
+    private static async Task<ErasedSnapshots> ScheduleCheckAsync(WalrusNetwork network)
+    {
+        ErasedSnapshots check = ActivatorUtilities.CreateInstance<ErasedSnapshots>(network.Services(0));
+        await check.ScheduleAsync(CancellationToken.None);
+        return check;
+    }
 
     /// <summary>Runs the check and a sweep, and returns the remaining snapshots.</summary>
     private static async Task<BlobId[]> CheckAsync(TestBucket bucket, ErasedSnapshots check)
