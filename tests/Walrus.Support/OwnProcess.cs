@@ -9,11 +9,18 @@ internal static class OwnProcess
     private const string Variable = "WALRUS_TEST_IS_ALONE";
 
     /// <summary>Starts a child process that runs only the current test, and runs the given action in that process.</summary>
-    public static async Task RunAsync(Action body)
+    public static Task RunAsync(Action body) => RunAsync(() =>
+    {
+        body();
+        return Task.CompletedTask;
+    });
+
+    /// <inheritdoc cref="RunAsync(Action)"/>
+    public static async Task RunAsync(Func<Task> body)
     {
         if (Environment.GetEnvironmentVariable(Variable) is not null)
         {
-            body();
+            await body();
             return;
         }
 

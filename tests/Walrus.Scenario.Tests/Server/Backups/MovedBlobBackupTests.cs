@@ -78,40 +78,21 @@ public sealed class MovedBlobBackupTests(PostgresServer postgres) : IAsyncDispos
         await _network.AssertReadsAsync(_files);
     }
 
-    [Theory, InlineData(false), InlineData(true)]
-    public async Task Copied_files_return_to_their_blobs_only_if_the_nodes_still_have_those(bool losesSlivers)
-    {
-        _network.Options.AddRange(["--epoch", "14d", "--s3-buckets", "quilts,packs+encoding=compact"]);
-        await _network.StartAsync();
-        await PutAsync("quilts", 1000, 1001);
-        await PutAsync("packs", 2000, 2001, 60_000);
-        await _network.AdvanceAsync(TimeSpan.FromMinutes(6));
-        await _network.RunAsync("backup", "archive");
-        await _network.StopAsync();
-        if (losesSlivers)
-            Directory.Delete(Path.Combine(_network.Data, "slivers"), recursive: true);
+    [Fact]
+    public Task Copied_files_return_to_their_blobs_if_the_nodes_still_have_those() =>
+        OwnProcess.RunAsync(() => RestoreCopiedFilesAsync(losesSlivers: false));
 
-        await _network.RunAsync("restore", "archive", "--replace");
-        await _network.StartAsync();
-        await _network.AdvanceAsync(TimeSpan.FromMinutes(6));
-
-        long packed = (await Scrape.TakeAsync(_network.Gateway)).Values
-            .Where(static series => series.Key.Contains("chore=\"pack\"", StringComparison.Ordinal))
-            .Sum(static series => long.Parse(series.Value, CultureInfo.InvariantCulture));
-        Assert.Equal(losesSlivers ? _files.Count : 0, packed);
-        S3StatusBody status = await _network.Management.GetStatusAsync(CancellationToken.None);
-        Assert.All(status.Buckets, static bucket => Assert.Equal(0, bucket.WaitingFiles));
-        await _network.AdvanceAsync(TimeSpan.FromHours(2));
-        await _network.AssertReadsAsync(_files);
-    }
+    [Fact]
+    public Task Copied_files_are_packed_again_if_the_nodes_have_lost_their_blobs() =>
+        OwnProcess.RunAsync(() => RestoreCopiedFilesAsync(losesSlivers: true));
 
     [Fact]
     [Needs(Tool.Postgres)]
-    public async Task Copied_files_return_to_their_blobs_on_PostgreSQL()
+    public Task Copied_files_return_to_their_blobs_on_PostgreSQL() => OwnProcess.RunAsync(async () =>
     {
         _network.Environment["ConnectionStrings__s3db"] = await postgres.CreateDatabaseAsync($"copied_{Guid.NewGuid():N}");
-        await Copied_files_return_to_their_blobs_only_if_the_nodes_still_have_those(losesSlivers: false);
-    }
+        await RestoreCopiedFilesAsync(losesSlivers: false);
+    });
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
@@ -153,5 +134,31 @@ public sealed class MovedBlobBackupTests(PostgresServer postgres) : IAsyncDispos
             new Random(size).NextBytes(bytes);
             await _network.PutAsync($"/{bucket}/{size}", bytes);
         }
+    }
+
+    private async Task RestoreCopiedFilesAsync(bool losesSlivers)
+    {
+        _network.Options.AddRange(["--epoch", "14d", "--s3-buckets", "quilts,packs+encoding=compact"]);
+        await _network.StartAsync();
+        await PutAsync("quilts", 1000, 1001);
+        await PutAsync("packs", 2000, 2001, 60_000);
+        await _network.AdvanceAsync(TimeSpan.FromMinutes(6));
+        await _network.RunAsync("backup", "archive");
+        await _network.StopAsync();
+        if (losesSlivers)
+            Directory.Delete(Path.Combine(_network.Data, "slivers"), recursive: true);
+
+        await _network.RunAsync("restore", "archive", "--replace");
+        await _network.StartAsync();
+        await _network.AdvanceAsync(TimeSpan.FromMinutes(6));
+
+        long packed = (await Scrape.TakeAsync(_network.Gateway)).Values
+            .Where(static series => series.Key.Contains("chore=\"pack\"", StringComparison.Ordinal))
+            .Sum(static series => long.Parse(series.Value, CultureInfo.InvariantCulture));
+        Assert.Equal(losesSlivers ? _files.Count : 0, packed);
+        S3StatusBody status = await _network.Management.GetStatusAsync(CancellationToken.None);
+        Assert.All(status.Buckets, static bucket => Assert.Equal(0, bucket.WaitingFiles));
+        await _network.AdvanceAsync(TimeSpan.FromHours(2));
+        await _network.AssertReadsAsync(_files);
     }
 }

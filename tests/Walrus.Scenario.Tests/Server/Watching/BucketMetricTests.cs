@@ -9,7 +9,7 @@ namespace Walrus.Server.Tests.Watching;
 public sealed class BucketMetricTests
 {
     [Fact]
-    public async Task A_nearly_full_quota_shows_in_the_metrics_and_the_outlook()
+    public Task A_nearly_full_quota_shows_in_the_metrics_and_the_outlook() => OwnProcess.RunAsync(static async () =>
     {
         await using BackupNetwork network = new();
         network.Options.AddRange(["--s3-bucket-metrics", "1"]);
@@ -40,5 +40,5 @@ public sealed class BucketMetricTests
             await network.Services.Job("outlook").SettleAsync(CancellationToken.None);
             return network.Services.GetRequiredService<OutlookRegistry>().Describe().Single(static entry => entry.Kind == "quota");
         }
-    }
+    });
 }

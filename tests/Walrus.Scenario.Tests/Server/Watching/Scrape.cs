@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>A snapshot of <c>/metrics</c>.</summary>
+/// <summary>
+/// A snapshot of <c>/metrics</c>. A server exports the meters of its whole process, including those of other tests. A test that hosts the
+/// server itself must therefore use <see cref="OwnProcess"/>.
+/// </summary>
 internal sealed partial class Scrape
 {
     private Scrape(string text) =>
