@@ -99,7 +99,7 @@ internal sealed partial class MaintenanceDriver(
 
         await Fence.RequireCurrentAsync(cancellationToken);
         if (setup.LedgerWasRestored)
-            await services.GetRequiredService<ErasedSnapshots>().ScheduleAsync(cancellationToken);
+            await services.GetRequiredService<ErasedSnapshots>().RecordLedgerRestoreAsync(cancellationToken);
     }
 
     private async Task<StepResult> StepAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)

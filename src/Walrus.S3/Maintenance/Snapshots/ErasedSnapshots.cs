@@ -21,7 +21,8 @@ internal sealed partial class ErasedSnapshots(
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(10);
 
     private DateTimeOffset _due;
-    private int _attempts;
+    private int _doublings;
+    private volatile bool _hasUnrecordedRestore = setup.LedgerWasRestored;
 
     /// <summary>
     /// Asks the nodes for every snapshot. If they lack the current one, takes a new one. If they lack older ones, has the next sweep remove
@@ -32,24 +33,34 @@ internal sealed partial class ErasedSnapshots(
         if (clock.GetUtcNow() < _due || await FindCurrentChainAsync() is [])
             return 0;
 
-        // Every restore removes the saved outcome. Without a restore, a missing snapshot means that the disks are wrong or failing.
+        await RecordLedgerRestoreAsync(cancellationToken);
+        int discarded = await CheckIfRestoredAsync(cancellationToken);
+        _due = clock.GetUtcNow() + FirstRetry * (1 << _doublings);
+        _doublings = Math.Min(_doublings + 1, MaxDoublings);
+        return discarded;
+    }
+
+    /// <summary>After a start with <c>--ledger-was-restored</c>, records in the database that the check is due.</summary>
+    public async Task RecordLedgerRestoreAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasUnrecordedRestore)
+            return;
+        await catalog.WriteAsync(static db => ProgressTable.Forget(db, ProgressTable.SnapshotCheck), cancellationToken);
+        _hasUnrecordedRestore = false;
+    }
+
+    private async Task<int> CheckIfRestoredAsync(CancellationToken cancellationToken)
+    {
+        // A restore removes the saved outcome. Without a restore, a missing snapshot means that the disks are wrong or failing.
         (Outcome? saved, long stamp) = await progress.ReadAsync<Outcome>(ProgressTable.SnapshotCheck);
-        if (saved is not null && !setup.LedgerWasRestored)
-        {
-            _due = DateTimeOffset.MaxValue;
+        if (saved is not null)
             return 0;
-        }
 
         Outcome outcome = await CheckAsync(cancellationToken);
         if (outcome.IsFinal)
             await progress.SaveAsync(ProgressTable.SnapshotCheck, stamp, outcome, cancellationToken);
-        _due = outcome.IsFinal ? DateTimeOffset.MaxValue : clock.GetUtcNow() + FirstRetry * (1 << Math.Min(_attempts++, MaxDoublings));
         return outcome.Discarded;
     }
-
-    /// <summary>Records in the database that the check is due, so that it survives a restart.</summary>
-    public Task ScheduleAsync(CancellationToken cancellationToken) =>
-        catalog.WriteAsync(static db => ProgressTable.Forget(db, ProgressTable.SnapshotCheck), cancellationToken);
 
     private async Task<Outcome> CheckAsync(CancellationToken cancellationToken)
     {
@@ -149,7 +160,8 @@ internal sealed partial class ErasedSnapshots(
     private partial void LogDiscarded(int count);
 
     [LoggerMessage(
-        3, LogLevel.Warning, "The nodes lack {Count} blobs of superseded snapshots. S3 keeps them until it finds earlier blobs intact.")]
+        3, LogLevel.Warning, "The nodes lack {Count} blobs of superseded snapshots. S3 keeps them until it finds earlier blobs intact. "
+            + "Check that the right disks are mounted, and run 'walrus s3 verify'.")]
     private partial void LogKept(int count);
 
     private sealed record Outcome(bool IsFinal, int Discarded = 0);

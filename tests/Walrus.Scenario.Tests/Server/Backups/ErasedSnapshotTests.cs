@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Nodes;
+using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
@@ -65,10 +66,10 @@ public sealed class ErasedSnapshotTests(Networks networks)
         BlobId[] before = await ListSnapshotsAsync(network.Services(0));
         await EraseAsync(network, ListBlobs().Except(onDisks));
 
-        Assert.Equal(before, (await CheckAsync(bucket, await ScheduleCheckAsync(network)))[..^1]);
+        Assert.Equal(before, (await CheckAsync(bucket))[..^1]);
 
         // The wrong disks now hold one new snapshot. A second check must still delete nothing.
-        Assert.Equal(before, (await CheckAsync(bucket, await ScheduleCheckAsync(network)))[..^1]);
+        Assert.Equal(before, (await CheckAsync(bucket))[..^1]);
 
         BlobId[] ListBlobs() => [.. bucket.OwnedBlobs().Concat(bucket.OwnedBlobs(snapshots: true)).Select(static blob => blob.BlobId)];
     }
@@ -97,7 +98,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
         BlobId only = Assert.Single(await ListSnapshotsAsync(network.Services(0)));
         await EraseAsync(network, [only]);
 
-        Assert.Contains(only, await CheckAsync(bucket, await ScheduleCheckAsync(network)));
+        Assert.Contains(only, await CheckAsync(bucket));
     }
 
     [Fact]
@@ -109,13 +110,13 @@ public sealed class ErasedSnapshotTests(Networks networks)
         await bucket.Service<CatalogSnapshots>().TakeFullAsync(CancellationToken.None);
         BlobId[] before = await ListSnapshotsAsync(network.Services(0));
         await EraseAsync(network, [before[2]]);
-        ErasedSnapshots check = await ScheduleCheckAsync(network);
 
         await Task.WhenAll(network.Nodes.Take(2).Select(static node => node.StopAsync()));
-        Assert.Equal(before, await CheckAsync(bucket, check));
+        Assert.Equal(before, await CheckAsync(bucket));
 
         await Task.WhenAll(network.Nodes.Take(2).Select(static node => node.StartAsync()));
-        Assert.Equal(before.Except([before[2]]), await CheckAsync(bucket, check));
+        await bucket.WaitAsync(minutes: 15);
+        Assert.Equal(before.Except([before[2]]), await ListSnapshotsAsync(network.Services(0)));
     }
 
     /// <summary>Uploads objects, and lets maintenance take a snapshot after each one.</summary>
@@ -131,19 +132,12 @@ public sealed class ErasedSnapshotTests(Networks networks)
     private static Task EraseAsync(WalrusNetwork network, IEnumerable<BlobId> blobs) => Task.WhenAll(
         from blob in blobs from node in network.Nodes select node.Store.DeleteBlobAsync(blob, CancellationToken.None).AsTask());
 
-    /// <summary>Creates the check that a server would run after a restore.</summary>
-    private static async Task<ErasedSnapshots> ScheduleCheckAsync(WalrusNetwork network)
+    /// <summary>Makes the check due, as a restore does. Returns the snapshots that remain after maintenance has run.</summary>
+    private static async Task<BlobId[]> CheckAsync(TestBucket bucket)
     {
-        ErasedSnapshots check = ActivatorUtilities.CreateInstance<ErasedSnapshots>(network.Services(0));
-        await check.ScheduleAsync(CancellationToken.None);
-        return check;
-    }
-
-    /// <summary>Runs the check and a sweep, and returns the remaining snapshots.</summary>
-    private static async Task<BlobId[]> CheckAsync(TestBucket bucket, ErasedSnapshots check)
-    {
-        await check.CheckIfDueAsync(CancellationToken.None);
-        await bucket.WaitAsync(minutes: 10);
+        await bucket.Service<CatalogDatabase>().WriteAsync(
+            static db => ProgressTable.Forget(db, ProgressTable.SnapshotCheck), CancellationToken.None);
+        await bucket.WaitAsync(minutes: 15);
         return await ListSnapshotsAsync(bucket.Network.Services(0));
     }
 
