@@ -95,8 +95,12 @@ internal sealed class CapacityVoter(
         {
             DiskTenant[] tenants = [.. fileSystem.SelectMany(static disk => disk.Tenants)];
             HashSet<string> users = [.. from tenant in tenants where tenant.IsInService && !tenant.Part.IsLeaving select tenant.Node];
-            if (users.Contains(node))
-                capacity += (fileSystem.First().Space.Free + tenants.Sum(static tenant => tenant.StoredBytes)) / users.Count;
+            if (!users.Contains(node))
+                continue;
+
+            // The free space was measured a moment ago, so new slivers count as both free and stored. Limit the sum to the disk's size.
+            DiskSpace space = fileSystem.First().Space;
+            capacity += Math.Min(space.Free + tenants.Sum(static tenant => tenant.StoredBytes), space.Total) / users.Count;
         }
 
         return capacity / 10 * 9;
