@@ -37,8 +37,8 @@ public sealed partial class LedgerMachine
         && ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0;
 
     /// <summary>
-    /// An absent or suspended member keeps its shards while other nodes cannot safely take them over (control plane 4.11). Returns those
-    /// members, ordered by id.
+    /// Returns the absent or suspended members that keep their shards, because no other node can safely take them (specification: control
+    /// plane 4.11). The result is ordered by id.
     /// </summary>
     internal IReadOnlyList<KeptNode> KeptNodes() => KeepingRules.FindKept(_state, ActiveSetRules.Candidates(_state));
 

@@ -45,8 +45,8 @@ public sealed record WalrusNetworkOptions
     public bool OpenNetwork { get; init; }
 
     /// <summary>
-    /// Whether an absent node keeps its shards while they cannot be moved safely. This enables <c>KeptShards</c> and <c>OpenNetwork</c>,
-    /// which production networks have by default.
+    /// Whether an absent node keeps its shards until they can be moved safely, as in production. This enables the ledger features
+    /// <c>KeptShards</c> and <c>OpenNetwork</c>.
     /// </summary>
     internal bool KeepsShards { get; init; }
 

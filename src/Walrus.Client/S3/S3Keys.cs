@@ -12,7 +12,9 @@ internal sealed record S3KeyBody(
 {
     public string? Name { get; init; }
 
-    /// <summary>The buckets that the key is limited to. It is set only if there is more than one.</summary>
+    /// <summary>
+    /// The allowed buckets, for a key that is limited to two or more buckets. A key with a single bucket uses <c>Bucket</c> instead.
+    /// </summary>
     public string[]? Buckets { get; init; }
 
     /// <summary>The text of the key's own policy.</summary>

@@ -50,7 +50,7 @@ internal static class HumanText
     /// <summary>Formats a time in UTC, to the minute.</summary>
     public static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 
-    /// <summary>Formats an epoch's estimated start time and its number. A blob with this end epoch is stored until that time.</summary>
+    /// <summary>Formats an epoch's estimated start time and its number. Use it to show when a blob expires.</summary>
     public static string Start(NetworkDetails network, Epoch epoch) => $"{Time(network.EstimateStart(epoch))}, epoch {epoch}";
 
     /// <summary>Formats a duration in its two largest units, such as "1 h 30 min". A negative duration is "0 s".</summary>

@@ -74,8 +74,8 @@ public sealed class ConfirmationAggregator
     }
 
     /// <summary>
-    /// Prepares a certificate in advance, by signing with every member's key and verifying the result. This work runs in the background
-    /// while the nodes sync the blob to disk. The prepared certificate is used only after every member has confirmed the blob.
+    /// Prepares the certificate in the background while the nodes sync the blob to disk. This is possible when one process hosts all the
+    /// members and has their keys. The certificate is used only after every member has confirmed the blob.
     /// </summary>
     /// <param name="keys">The key of each member, in the committee's order.</param>
     internal void Anticipate(BlsSecretKey[] keys)

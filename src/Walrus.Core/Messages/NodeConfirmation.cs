@@ -14,7 +14,7 @@ internal sealed class NodeConfirmation
 
     public ReadOnlyMemory<byte> Message { get; }
 
-    /// <summary>The unverified signature. It is empty if there is a <see cref="Signer"/>.</summary>
+    /// <summary>The unverified signature. It is empty for a node in this process, whose <see cref="Signer"/> signs later.</summary>
     public ReadOnlyMemory<byte> Signature { get; }
 
     public BlsSecretKey? Signer { get; }

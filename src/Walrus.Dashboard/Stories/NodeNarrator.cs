@@ -83,7 +83,7 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
     private Incident? TellExclusion() => membership.FindExclusion(node.Id, epoch) switch
     {
-        // An exclusion takes effect two epochs later. Do not report it if the node is already out of the committee in the next epoch.
+        // Do not report an exclusion for a node that is leaving the committee anyway.
         _ when WasMember(epoch + 1) == false => null,
         Exclusion.Expelled => new Incident(
             Level.Warning, "failed the storage challenge again", $"It had also failed in epoch {epoch - 1}, so {DescribeExclusion()}."),

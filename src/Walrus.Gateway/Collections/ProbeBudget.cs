@@ -27,7 +27,7 @@ internal sealed class ProbeBudget(TimeProvider time)
         if (await _allClients.TryPayAsync(client: null, blobs, cancellationToken))
             return true;
 
-        // Do not throw here, because publishing needs an answer. Otherwise anyone could block publishing by using up the shared budget.
+        // The budget is used up, so skip the probe. Throwing would let anyone block publishing by exhausting this shared budget.
         Volatile.Write(ref _skippedAt, time.GetTimestamp());
         return false;
     }

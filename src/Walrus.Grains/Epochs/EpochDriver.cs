@@ -15,7 +15,7 @@ internal sealed class EpochDriver(LedgerReplica replica, LedgerWakeUps wakeUps, 
 
     public JobOptions Options { get; } = new("epochs") { RetriesOnWakeUp = true };
 
-    // The first retry delay is short, because a challenge round in a short epoch must open within a second or two.
+    // The period also sets the first retry delay. Keep it short, because short epochs leave only a second or two to start a challenge.
     public TimeSpan Period => TimeSpan.FromMilliseconds(250);
 
     public Task NextWakeUp() => wakeUps.Next();

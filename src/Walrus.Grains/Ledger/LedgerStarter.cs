@@ -25,8 +25,8 @@ internal sealed class LedgerStarter(
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         TimeSpan silence = 1.5 * options.IdleBlock;
-        // Suspect the orderer only if the wait for a block lasted about as long as planned. A much shorter wait was ended by a new block. A
-        // much longer wait means that this process itself was paused.
+        // Report the orderer as silent only if the wait really timed out. A much shorter wait was ended by a new block. A much longer wait
+        // means that this process itself was paused.
         if (!_moved.IsCompleted && clock.Underlying.GetElapsedTime(_waitingSince) / silence is > 0.5 and <= 1.5)
         {
             replica.RecordSilence(new TimeoutException($"no block came for {silence.TotalSeconds:0} s."));

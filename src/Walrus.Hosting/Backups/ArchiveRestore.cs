@@ -37,8 +37,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 
     /// <summary>
-    /// Imports S3's database. Small files are queued for repacking, because their quilts may no longer exist. A backup taken with
-    /// <c>--hold</c> needs no repacking, because its quilts are protected from deletion.
+    /// Imports S3's database, and queues the archive's small files for repacking, because their quilts may no longer exist. Files that
+    /// <c>--hold</c> left out of the archive stay in their quilts.
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
@@ -89,7 +89,7 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         await using ILedgerJournal journal = store.OpenJournal();
         try
         {
-            // The operator has agreed to replace this ledger, so a copy of the same ledger may be discarded too.
+            // The operator has agreed to replace this ledger. The copy may be discarded too, if all its blocks are in that ledger.
             return await copy.Mark.IsPartOfAsync(journal, cancellationToken);
         }
         catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
@@ -117,8 +117,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     }
 
     /// <summary>
-    /// Copies the existing holds out of S3's database before the restore replaces it. Archives made with <c>walrus backup --hold</c> need
-    /// them: such an archive omits some files, and its hold keeps those files on the storage nodes.
+    /// Exports the backup holds from S3's database, so that they survive the restore. A hold keeps the files of a backup on the storage
+    /// nodes.
     /// </summary>
     private async Task<Stream> SaveExistingHoldsAsync(CatalogBackup catalog)
     {

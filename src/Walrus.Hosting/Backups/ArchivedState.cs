@@ -26,7 +26,9 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
             ledger.Handovers is { } count ? [.. ReadHandovers(source, count)] : []);
     }
 
-    /// <summary>Adds the snapshot and the hand-overs to the archive. Returns the ledger's description, updated to include them.</summary>
+    /// <summary>
+    /// Adds the ledger's snapshot and its committee hand-overs to the archive. Returns <c>ledger</c>, updated to list them.
+    /// </summary>
     public async Task<SavedLedger> AddAsync(SavedLedger ledger, LedgerStore store, CancellationToken cancellationToken)
     {
         await using ILedgerJournal journal = store.OpenJournal();

@@ -21,7 +21,7 @@ internal sealed record SavedLedger(long Records, ulong Block, uint Epoch)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Snapshot { get; init; }
 
-    /// <summary>The number of saved hand-overs, or null if the archive has no entry for them.</summary>
+    /// <summary>The number of committee hand-overs in the archive, or null if it has no entry for them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Handovers { get; init; }
 }

@@ -45,7 +45,7 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
                 continue;
             byte[] other = content;
 
-            // If the newer version is damaged, the older one gets the original name.
+            // Keep both versions of the file. Use the newer one unless it is damaged, and save the other under a different name.
             if (!IsWellFormed(name, this[name]))
                 (this[name], other) = (content, this[name]);
             TryAdd(AsideName(name, other), other);

@@ -108,8 +108,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     }
 
     /// <summary>
-    /// Runs the final checks on the archive or recovery copy that is being restored, and prints any warnings. Returns the recovery copies
-    /// that this restore will discard.
+    /// Runs the final checks on the source of the restore, and prints any warnings. Returns the recovery copies that must be discarded
+    /// because they conflict with the restored ledger.
     /// </summary>
     protected abstract Task<List<StoredCopy>> CheckSourceAsync(BackupParts parts, CancellationToken cancellationToken);
 
@@ -121,13 +121,13 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     protected abstract Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Updates S3's catalog when the ledger is restored without it. Undoes the moves of files into blobs that are newer than the backup,
-    /// because the restored ledger lacks those blobs.
+    /// Repairs S3's catalog after a restore of only the ledger. Files may have moved since the backup, into blobs that the restored ledger
+    /// lacks. This method undoes those moves.
     /// </summary>
     /// <returns>The number of files that must be packed into quilts again.</returns>
     protected virtual Task<long> UndoMovesAsync(CatalogBackup catalog, CancellationToken cancellationToken) => Task.FromResult(0L);
 
-    /// <summary>Writes the time of the ledger's restore to the files that the server reads at its next start.</summary>
+    /// <summary>Records when the ledger was restored. The server reads this time at its next start.</summary>
     protected abstract void RecordRestore(DateTimeOffset time);
 
     protected string? Keep(string? aside)

@@ -13,7 +13,7 @@ namespace Walrus.Hosting.Backups;
 /// <summary>The signatures with which an epoch's committee handed over to the next one.</summary>
 internal sealed record SavedHandover(Epoch Epoch, byte[] Bytes)
 {
-    /// <summary>Reads the intact hand-overs of a store.</summary>
+    /// <summary>Reads the committee hand-overs from a checkpoint store, and skips damaged ones.</summary>
     public static async Task<List<SavedHandover>> ReadAllAsync(ICheckpointStore store, CancellationToken cancellationToken)
     {
         List<SavedHandover> found = [];
@@ -36,8 +36,8 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     private SnapshotHeader? Header => Frames is null ? null : BcsFormat.FromBytes<SnapshotHeader>(Frames.First().Span);
 
     /// <summary>
-    /// Moves the existing event log aside if it may come from a different history than the restored snapshot. The server rebuilds only the
-    /// events after the snapshot, so it would never correct the earlier ones.
+    /// Moves the existing event log aside if its history may differ from the restored snapshot's. The server rebuilds only the events after
+    /// the snapshot, so wrong earlier events would remain.
     /// </summary>
     /// <returns>The log's new folder, or null if the log was not moved.</returns>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)

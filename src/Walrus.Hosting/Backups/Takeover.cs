@@ -98,8 +98,7 @@ internal sealed class Takeover(ServerOptions options)
     }
 
     /// <summary>
-    /// Returns whether a server has used this checkpoint folder. If the folder has hand-over files and nothing else, it was created by a
-    /// restore and counts as unused.
+    /// Returns whether a server has used this checkpoint folder. Committee hand-over files do not count, because a restore writes them too.
     /// </summary>
     private static bool HasOwnCheckpoints(string folder)
     {

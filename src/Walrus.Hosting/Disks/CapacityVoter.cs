@@ -79,8 +79,8 @@ internal sealed class CapacityVoter(
                where voter.Wanted > 0
                let ballot = Draft(machine, voter.Node, voter.Wanted)
                where ballot is not null
-               // Nodes that lower their offer vote first. Otherwise the network's capacity could rise too high between two votes. It cannot
-               // fall again until the next committee takes over, so the network could sell space that it does not have.
+               // Send decreases before increases. Otherwise the network's capacity could briefly be too high. The ledger would then keep
+               // that capacity until the next committee, and sell space that does not exist.
                orderby ballot.Wanted > ballot.Current
                select voter,
         ]);
@@ -98,7 +98,7 @@ internal sealed class CapacityVoter(
             if (!users.Contains(node))
                 continue;
 
-            // The free space was measured a moment ago, so new slivers count as both free and stored. Limit the sum to the disk's size.
+            // The free space is a cached value, so the sum may count recent writes twice. Limit it to the disk's size.
             DiskSpace space = fileSystem.First().Space;
             capacity += Math.Min(space.Free + tenants.Sum(static tenant => tenant.StoredBytes), space.Total) / users.Count;
         }

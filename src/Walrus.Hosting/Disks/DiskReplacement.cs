@@ -39,8 +39,8 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     }
 
     /// <summary>
-    /// Lists the disks whose replacement must wait until the server has started. Replacing a disk is safe only if the other disks have
-    /// enough complete shards. Only running nodes can check that.
+    /// Lists the disks that may have been replaced too early, before the other disks had healed. The server checks them again once its
+    /// nodes are running.
     /// </summary>
     public KnownDisk[] ListEarlyReplacements()
     {
@@ -75,12 +75,13 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
     /// <summary>Returns a message if too few shards are left to read the blobs. Otherwise returns null.</summary>
     private string? FindShortage(string[] newLosses)
     {
-        // If a node's store has gone missing since the last run, assume that the operator removed a working disk. Do not assume this for a
-        // node that release 1.3 recorded as healing, because its disk may have failed earlier. Such records have no shard counts.
+        // Assume that a newly missing disk was still working when it was removed.
+        // Release 1.3 is a special case: if it listed the node as healing, the disk may already have been dead. Its records can be
+        // recognized by their lack of shard counts.
         bool takesWorkingDisk = newLosses.Any(node => record.Shards.Count > 0 || !record.Healing.Contains(node));
 
-        // Do not count the shards of nodes that have lost a whole store (Rebuilding). If a working disk is being removed, be stricter, and
-        // also leave out nodes that lack only some slivers (Healing).
+        // Leave out the nodes that are rebuilding a lost disk. If the operator is removing a working disk, be more careful, and also leave
+        // out the nodes that lack only a few slivers.
         string[] unhealed = [.. record.Rebuilding.Union(takesWorkingDisk ? record.Healing : [])];
         int left = Math.Max(0, total - unhealed.Union(newLosses).Sum(CountShards));
         if (left >= Needed)

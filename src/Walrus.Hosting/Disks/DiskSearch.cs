@@ -180,8 +180,8 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
         if (folder == _data)
             return null;
 
-        // A blank folder on the system disk usually means that its own disk is not mounted. Accept the folder if the disk record says that
-        // it was already on the system disk. If the record does not list the folder, accept it only on a development server.
+        // A blank folder on the system disk is usually an unmounted mount point, so reject it. Allow it if it was also on the system disk
+        // in the last run, or if a development server is adding it.
         if (_systemDisks.Contains(mount.FileSystem) && !(before?.IsOnSystemDisk ?? options.Dev))
             return $"{folder} is on the disk of the system or of --data.";
         return before?.MountPoint is { } former && mount.Point.Length < former.Length && mount.Contains(former)

@@ -43,16 +43,16 @@ internal sealed partial class EmergencySpace(string[] folders, HealthRegistry he
             DiskSpace space = Measure(reserve.Folder);
             long halfBytes = Math.Min(MaxHalfBytes, space.Total / HalvesPerDisk);
             reserve.FullChecks = space.Free < NearlyFullBytes ? reserve.FullChecks + 1 : 0;
-            // Release one file, so that the ledger can continue. Keep the second for a deletion, because the other program may fill the
-            // freed space.
+            // The reserve consists of two files. When the disk stays full, release one so that the ledger can continue. Another program
+            // might take that space, so keep the second file until the server needs space to record a deletion.
             if (reserve is { FullChecks: >= FullChecksBeforeRelease, Halves.Count: 2 })
                 ReleaseHalf(reserve);
             else if (reserve.Halves.Count < 2 && space.Room > 4 * halfBytes)
                 SetAside(reserve, halfBytes);
         }
 
-        // Releasing a file does not always help. ext4 first refills the blocks that it keeps for root, and some file systems cannot
-        // preallocate space.
+        // Report a disk that is still full after part of its reserve was released. For example, ext4 may keep the freed blocks for root, or
+        // the file system may never have allocated them.
         Reserve? useless = Array.Find(_reserves, static reserve => reserve.FullChecks > FullChecksBeforeRelease);
         health.Report(StaysFull, useless is null ? null : Explain(useless.Folder));
         return Task.FromResult(StepResult.Done);

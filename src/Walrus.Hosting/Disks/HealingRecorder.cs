@@ -62,7 +62,7 @@ internal sealed partial class HealingRecorder(
         RepairCursor cursor = healer.Repair.Cursor;
         return (!healer.Repair.IsComplete && cursor.Incoming.IsEmpty)
             || !cursor.Lacking.IsSubsetOf(cursor.Incoming)
-            // A backlog of repairs is normal on a busy node, so count it only if a disk is failing.
+            // A backlog of repairs is normal on a busy node. It indicates lost slivers only if a disk is failing.
             || (healer.Backlog > 0 && (node.IsDiskHung || node.DiskFailure is not null));
     }
 

@@ -171,8 +171,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             _record.Shards[node] = condition.Owned + condition.Outgoing;
             _record.Healing = condition.LacksSlivers ? [.. _record.Healing.Union([node])] : [.. _record.Healing.Except([node])];
 
-            // A node that lost its store also lost the data of its outgoing shards. Keep it marked as rebuilding until those shards have
-            // left, so that they are not counted as intact.
+            // The rebuild is finished only when the node has also handed over its outgoing shards. Their data is still missing, so they
+            // must not count as intact.
             if (condition is { LacksSlivers: false, Outgoing: 0 })
                 _record.Rebuilding = [.. _record.Rebuilding.Except([node])];
         }
@@ -272,8 +272,8 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     private static string LabelOf(Disk disk) => $"{disk.Known.Id}\n";
 
     /// <summary>
-    /// Keeps a blank disk out of service at startup. <see cref="DiskSwaps"/> puts it into service later, after confirming that the other
-    /// disks hold enough complete shards.
+    /// Keeps a blank replacement disk out of service at startup, because the old disk may still be needed. <see cref="DiskSwaps"/> accepts
+    /// the new disk once it knows that the other disks can rebuild the data.
     /// </summary>
     private void PostponeReplacement(KnownDisk known)
     {

@@ -25,7 +25,7 @@ internal sealed class NodeAddresses(
 
     private readonly TaskCompletionSource _recorded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // The nodes whose addresses StartAsync has not recorded on the ledger. StepAsync takes them over.
+    // The nodes whose addresses still need to be recorded on the ledger after startup. StepAsync records them.
     private readonly TaskCompletionSource<HostedNode[]> _later = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private HostedNode[]? _pending;
     private bool _mustCatchUp = true;
@@ -43,7 +43,7 @@ internal sealed class NodeAddresses(
         await Task.WhenAll(now.Select(hosted => RegisterAsync(hosted, cancellationToken)));
         _later.SetResult([.. nodes.Except(now)]);
 
-        // Give StepAsync time to record the outdated addresses. This cannot deadlock, because its job runner has already started.
+        // Wait briefly for StepAsync to update the remaining addresses. It is already running in the background.
         if (outdated.Length > now.Length)
             await Task.WhenAny(_recorded.Task, Task.Delay(StartWait, clock.Underlying, cancellationToken));
     }

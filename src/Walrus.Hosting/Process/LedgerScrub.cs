@@ -18,8 +18,8 @@ internal sealed partial class LedgerScrub(
     ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthRegistry registry, ILogger<LedgerScrub> logger,
     ILedgerBookmark? note = null) : IJob
 {
-    // The format version of the note that records the scrub's progress. Older releases wrote no version. They also missed failed disk
-    // flushes, so their journals may be damaged. Their notes are therefore ignored, which starts a new pass immediately.
+    // The format version of the scrub's saved progress. Progress from older releases has no version and is ignored, so an upgrade starts a
+    // new scrub. This is intended, because those releases did not detect failed disk flushes.
     private const byte NoteVersion = 1;
     private const int NoteLength = 2 * sizeof(ulong) + 1;
 

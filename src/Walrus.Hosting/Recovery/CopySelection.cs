@@ -54,7 +54,7 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
         return record;
     });
 
-    /// <summary>Collects the hand-overs of all copies, and the newest intact snapshot.</summary>
+    /// <summary>Searches the recovery copies for committee hand-overs and for the newest intact snapshot.</summary>
     private async Task<SavedState> FindStateAsync(List<StoredCopy> agreeing)
     {
         List<SavedHandover> handovers = [];

@@ -4,14 +4,14 @@ using Walrus.Hosting.Disks;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>
-/// Updates the disk paths in a restored <c>DiskRecord</c>. The server cannot just start a new record, because it needs the old one to
-/// detect lost disks. The record also says which node capacities the server chose itself, as opposed to those that the operator set.
+/// Updates the disk paths in a restored <c>DiskRecord</c>. The record is kept for two reasons: it reveals lost disks, and it says which
+/// node capacities were chosen automatically.
 /// </summary>
 internal static class RecoveredDisks
 {
     /// <summary>
-    /// Returns a copy of the record that uses the disk paths in <c>folders</c>. The saved paths may still belong to a live server, and a
-    /// trial restore must not touch that server's disks.
+    /// Copies the record, and replaces its disk paths with <c>folders</c>. The original paths may belong to a live server, which a restore
+    /// drill must not touch.
     /// </summary>
     public static DiskRecord Relocate(DiskRecord record, IReadOnlyList<string> folders, string data, ProgressLog progress)
     {
@@ -26,7 +26,7 @@ internal static class RecoveredDisks
                 spare.Add(folder);
         }
 
-        // Each folder without a known disk.id replaces one of the lost disks.
+        // Use the unrecognized folders as replacements for the lost disks.
         foreach ((KnownDisk disk, string folder) in lost.FindAll(static disk => disk.Nodes is not []).Zip(spare))
             Place(disk, folder);
 

@@ -52,7 +52,8 @@ internal sealed class RecoveryDisk(string folder, Disk? disk, IDiskHardware hard
     public void RequireRoom(long bytes, bool mayUseReserve)
     {
         DiskSpace space = hardware.Measure(folder);
-        // Always leave at least half of the reserve free, because deleting blobs needs space.
+        // Normally, stay 1% of the disk away from the reserve. If the reserve may be used, leave half of it, because deleting blobs needs
+        // space too.
         long room = mayUseReserve ? (space.Room + space.Free) / 2 : space.Room - space.Total / 100;
         if (bytes > room)
             throw new IOException($"{folder} is too full.");

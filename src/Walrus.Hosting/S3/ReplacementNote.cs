@@ -4,9 +4,9 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.S3;
 
 /// <summary>
-/// A marker file that stops S3 from packing, merging and converting blobs after a start with <c>--disks-were-replaced</c>. The new disks
-/// may be the wrong ones, and data moved onto them could be lost when the right ones return. The file is removed once the nodes have
-/// recovered every blob. If the old disks are permanently lost, the operator can delete the file to let S3 continue.
+/// A marker file that stops S3 from repacking data after a start with <c>--disks-were-replaced</c>. This lets the operator put the old
+/// disks back if the replacement was a mistake. The file is removed once the nodes have recovered every blob. If the old disks are lost for
+/// good, the operator can delete it.
 /// </summary>
 internal sealed class ReplacementNote(ServerOptions options)
 {
@@ -16,8 +16,8 @@ internal sealed class ReplacementNote(ServerOptions options)
     public bool Exists => File.Exists(FilePath);
 
     /// <summary>
-    /// Creates the <c>disks-replaced</c> file if <c>--disks-were-replaced</c> is set. Call this before recording the new disks. Otherwise,
-    /// a crash could leave the new disks in use while the file is missing.
+    /// Creates the marker file if <c>--disks-were-replaced</c> is set. Call this before recording the new disks, so that S3 stays paused
+    /// even after a crash.
     /// </summary>
     public void WriteIfFlagged()
     {

@@ -157,8 +157,8 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
-        // Check the mounts only for a new server. A recovery copy without saved settings means that an old server lost its data folder.
-        // A later check reports that loss with better advice.
+        // Check the mounts only for a new server. If a disk has a recovery copy, the server is not new but has lost its data folder. A
+        // later check reports that.
         if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)

@@ -53,7 +53,8 @@ internal static class ServedBackups
     /// <summary>Restores the settings of <c>walrus serve</c>. If <c>--disks</c> is given, it replaces the saved list of disks.</summary>
     public static void RestoreSettings(ServerOptions options, KeyFiles keys, bool withLedger)
     {
-        // Restoring a ledger without --disks is only for practice. Write no settings, so that the real server's disks are never used.
+        // Restoring a ledger without --disks is a restore drill. Skip the settings, because they would point the drill at the real server's
+        // disks.
         if (options.DataFolder is null || (withLedger && options.Disks is null))
             return;
         if (!keys.TryGetValue(ServedFolder.SettingsName, out byte[]? saved))
@@ -65,8 +66,8 @@ internal static class ServedBackups
     }
 
     /// <summary>
-    /// Returns whether the restore was only for practice: the backup has settings for <c>walrus serve</c>, but they were not restored.
-    /// Without them, that command will not start the restored server.
+    /// Returns whether this was a restore drill. A drill skips the backup's settings, so <c>walrus serve</c> cannot start the restored
+    /// server.
     /// </summary>
     public static bool IsDrill(ServerOptions options, KeyFiles keys) =>
         keys.ContainsKey(ServedFolder.SettingsName) && FindStartCommand(options) is null;

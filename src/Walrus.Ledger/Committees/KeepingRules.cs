@@ -18,7 +18,7 @@ internal enum KeepReason
 
 /// <summary>An absent or suspended member that stays in the committee, because moving its shards would do harm.</summary>
 /// <param name="Shards">The number of shards that it keeps.</param>
-/// <param name="Receiver">A node that cannot take the shards, because it lacks space or would hold too many.</param>
+/// <param name="Receiver">A node that would have received shards, but lacks space or would hold too many.</param>
 internal sealed record KeptNode(ObjectId Node, int Shards, KeepReason Reason, ObjectId Receiver);
 
 /// <summary>
@@ -83,8 +83,8 @@ internal static class KeepingRules
             return [];
         return
         [
-            // Divide the shards by stake, but let each member keep one more than its share. Otherwise it could lose a shard just because
-            // rewards slowly increase the other members' stakes.
+            // A member may keep at most the shards that its stake justifies, plus one. The extra shard absorbs rounding as rewards increase
+            // the other members' stakes.
             .. excluded.Zip(Divide([.. excluded, .. candidates.Entries], state.Rules.Shards))
                 .Select(static pair => new ShardTarget(pair.First.Node, pair.Second))
                 .Where(static earned => earned.Count > 0)
@@ -105,8 +105,8 @@ internal static class KeepingRules
                 crowded.Add(receiver);
         }
 
-        // Ignore the receivers that lack space if, together, they would hold under a quarter as many shards as the member. Otherwise anyone
-        // could block the move by staking a little on a tiny node.
+        // Anyone can add a tiny node cheaply, so such nodes must not be able to block the move. Block it only if the nodes that lack space
+        // would hold at least a quarter as many shards as the leaving member.
         bool isHarmful = 4 * crowded.Sum(static receiver => receiver.Count) >= member.Count;
         return isHarmful ? new KeptNode(member.Node, member.Count, KeepReason.NoRoom, crowded[0].Node) : null;
     }
@@ -117,8 +117,8 @@ internal static class KeepingRules
         ulong sold = state.System.Value.UsedCapacity;
         ulong unsold = Math.Max(SpaceMarket.Capacity(state), sold) - sold;
 
-        // Limit the margin to half of the unsold space, so that a nearly full network can still replace a dead node with one of the same
-        // size.
+        // Require some extra space for growth, but at most half of the unsold space. A replacement node of the same size then qualifies
+        // even in a nearly full network.
         return sold + Math.Min(sold / 8, unsold / 2);
     }
 

@@ -83,7 +83,7 @@ public static class Features
     /// <summary>Returns the features that a new network starts with.</summary>
     internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee, bool isProduction) => NewRules.Where(feature => feature switch
     {
-        // One absent node blocks every compact upload. Independent operators therefore start without this feature, and can vote it in.
+        // One absent node blocks every compact upload. A network of independent operators therefore enables this feature only by vote.
         Feature.CompactBlobs => !ordersByCommittee,
         Feature.KeptShards => isProduction && !ordersByCommittee,
         _ => true,

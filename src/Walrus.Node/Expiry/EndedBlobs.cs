@@ -30,7 +30,7 @@ internal static class EndedBlobs
     /// <summary>Lists the blobs whose deferred deletion is due.</summary>
     public static IEnumerable<BlobId> ListDue(this LocalNode node, LedgerReplica replica) =>
         from waiting in node.Ended
-        // Retention applies only if other operators produce the ledger's blocks.
+        // Keep the blob for a retention period if other operators produce the ledger's blocks, in case they removed it dishonestly.
         where replica.Retention?.Allows(waiting.Value.Height, waiting.Value.Epoch) ?? true
         // Keep a blob that would be needed if the ledger were restored from a recovery copy.
         where node.ErasureGate?.AllowsBlock(waiting.Value.Height) ?? true

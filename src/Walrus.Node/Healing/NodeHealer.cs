@@ -135,7 +135,7 @@ public sealed partial class NodeHealer(
     /// </summary>
     internal byte[]? Save()
     {
-        // Read the cursor first, because it moves past a blob only after that blob has been queued.
+        // Read the cursor before the queue. In the opposite order, a blob that is queued between the two reads would be missed.
         RepairCursor cursor = Repair.Cursor;
         return Repair.IsKnown ? ListQueued().Aggregate(cursor, static (saved, blob) => saved.Postpone(blob)).ToBytes() : null;
     }

@@ -14,13 +14,11 @@ internal sealed class StalledDisks(TimeProvider time)
     private static readonly TimeSpan SlowCall = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);
 
-    // For each disk, the number of repair steps that stalled on it and have not ended yet. These steps have already released their share of
-    // the repair budget.
+    // The number of stalled repair steps on each disk. They no longer count against the repair budget, so other disks can continue.
     private readonly ConcurrentDictionary<DiskStore, int> _leftSteps = new();
 
     /// <summary>
-    /// Returns true if the node must not start a repair step. That is the case while one of its disks is stalled, and until the steps that
-    /// stalled on that disk have ended.
+    /// Returns true if the node must not start a repair step, because one of its disks is slow or still has stalled steps.
     /// </summary>
     public bool Affect(LocalNode node) => DisksOf(node).Any(disk => IsSlow(disk) || _leftSteps.GetValueOrDefault(disk) > 0);
 

@@ -59,7 +59,8 @@ internal sealed partial class FollowedLedger(
         (BlockHeader head, ulong nextEvent) = replica.Read(static machine => (machine.Head.Header, machine.NextEventPosition));
         LedgerChanges changes = new(head.Epoch, node.Store.StoreId, nextEvent, head.AvailabilityRoot);
         bool isUrgent = head.Epoch != _saved?.Epoch || changes.Store != _saved?.Store;
-        // Routine saves happen at most once per Interval. They skip blocks that affect no slivers, so that idle disks stay idle.
+        // To let idle disks stay idle, save the node's ledger position only if new blocks have changed something, and at most once per
+        // Interval. Urgent saves are exempt.
         bool isDue = isUrgent || (changes != _saved && time.GetElapsedTime(_moved) >= Interval);
         if (!now && !isDue)
             return;

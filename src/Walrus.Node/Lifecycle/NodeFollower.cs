@@ -101,9 +101,8 @@ internal sealed partial class NodeFollower(
     }
 
     /// <summary>
-    /// Returns whether a node with no room for its new shards may report that it is ready anyway. This avoids a deadlock: the epoch may
-    /// need the report in order to end, and the shards cannot be reassigned until it ends. Independent operators rely on truthful reports,
-    /// so their nodes never do this.
+    /// Returns whether a node that is out of space may report ready without its new shards. The report lets the epoch end, so that the
+    /// shards can be reassigned. Independent operators never do this, because their peers trust the report.
     /// </summary>
     private bool MayAttestWithoutGainedShards() => _repair.CannotTakeGainedShards && !HasOtherStore() && !replica.OrdersByCommittee;
 

@@ -108,8 +108,8 @@ internal sealed partial class NodeProblems(
         if (node.Account != local.Account.Address)
             return "has different keys from the registered node of this name. Start it with that node's keys, or under another name.";
 
-        // A suspended node that is still on the committee does not count as idle. The suspension ends by itself, and the operator may
-        // already have fixed the cause.
+        // Do not warn about a node that is only suspended and is still on the committee. The suspension ends by itself, and the operator
+        // may already have fixed the cause.
         if (machine.CurrentCommittee.Find(node.Id) is not null && !machine.IsAbsent(node.Id))
             return null;
         CommitteeStanding standing = CommitteeStanding.Of(machine, node);

@@ -109,9 +109,8 @@ internal sealed partial class NodeStatements(
     }
 
     /// <summary>
-    /// Returns true if the node uses <c>--disks</c>, was expelled, and may rejoin the committee, for example after its disk was replaced.
-    /// Nodes without <c>--disks</c> are left out, because tests expect them to stay expelled. Always false if
-    /// <see cref="Feature.OpenNetwork"/> is active.
+    /// Returns whether an expelled node should rejoin automatically, for example after its disk was replaced. Nodes without <c>--disks</c>,
+    /// such as those in test networks, stay expelled. Always false if <see cref="Feature.OpenNetwork"/> is active.
     /// </summary>
     private bool WasExpelledFromDisks(LedgerMachine machine, ObjectId id) => local.Store is MultiDiskStore && machine.CouldRejoin(id);
 

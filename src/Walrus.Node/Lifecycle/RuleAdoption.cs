@@ -38,8 +38,7 @@ internal sealed partial class RuleAdoption(
         return StepResult.More;
     }
 
-    // KeptShards is never adopted automatically. It can let dead nodes keep their shards, but tests expect a development network to expel
-    // such nodes.
+    // A development network does not adopt KeptShards, because users' tests expect dead nodes to be expelled.
     private static IEnumerable<Feature> ListMissing(LedgerMachine machine) => machine.MissingRules().Except([Feature.KeptShards]);
 
     private Ballot? FindNext(LedgerMachine machine)

@@ -178,8 +178,8 @@ internal sealed partial class SliverIntake
         if (!_replica.Read(machine => machine.IsCompact(blob)))
             return _parameters.PrimarySymbols;
 
-        // A compact blob's unencoded bytes are in its first SecondarySymbols slivers. Skip large bundles, because caching them costs more
-        // than reading them from the disk later.
+        // Cache the leading slivers, which hold a compact blob's unencoded bytes. Skip large bundles, because copying them into the cache
+        // costs more than it saves.
         return bundle.Slivers.Sum(static entry => entry.Bcs.Length) < LongBundleBytes ? _parameters.SecondarySymbols : 0;
     }
 

@@ -341,8 +341,8 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
     }
 
     /// <summary>
-    /// Returns the node's unsigned confirmation, or null if the node refuses. This method does not store buffered slivers or explain a
-    /// refusal. A refused uploader asks again over HTTP, and that request does both.
+    /// Returns the node's unsigned confirmation, or null if the node refuses. After a refusal, the uploader falls back to the HTTP
+    /// endpoint, which stores any buffered slivers and reports the reason.
     /// </summary>
     private async Task<NodeConfirmation?> ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence)
     {

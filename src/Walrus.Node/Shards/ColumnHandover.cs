@@ -16,8 +16,8 @@ internal sealed class ColumnHandover
     public FormerShard[] Unconfirmed => [.. _shards.Values.Where(static shard => !shard.IsConfirmed)];
 
     /// <summary>
-    /// Whether the node must hand over its newly reassigned shards in this epoch instead of the next. A node must do so if its disk was
-    /// full when the epoch began. It can then delete those shards sooner to free space.
+    /// Whether the node hands over its outgoing shards one epoch early, to free their space sooner. It does so if its disk was full or
+    /// unwritable when the epoch began.
     /// </summary>
     public bool IsUrgent { get; private set; }
 
@@ -25,8 +25,8 @@ internal sealed class ColumnHandover
     public string? Obstacle { get; set; }
 
     /// <summary>
-    /// Updates the list of the node's former shards for a new epoch. Shards stay listed after their transfer, because the store may take a
-    /// long time to free their space.
+    /// Updates the list of the node's former shards for a new epoch. A transferred shard stays in the list, because deleting its data can
+    /// take a long time.
     /// </summary>
     /// <param name="urgent">The reassigned shards that the node must hand over in this epoch instead of the next.</param>
     public void Track(ShardPlan plan, ulong nextEventPosition, params IEnumerable<ShardIndex> urgent)

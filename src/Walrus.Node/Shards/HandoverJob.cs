@@ -50,7 +50,8 @@ internal sealed class HandoverJob(
     }
 
     /// <summary>
-    /// Runs when a development network skips time forward. Delays the skip for a while, so that nodes with full disks can free space.
+    /// Waits briefly for nodes with full disks to hand over their old shards. A development network calls this method when it advances its
+    /// clock.
     /// </summary>
     public async Task<StepResult> SettleAsync(CancellationToken cancellationToken)
     {

@@ -8,8 +8,8 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Checks whether the new owners of a node's former shards have received those shards. It asks the owners directly, because the ledger can
-/// be wrong: an owner with a full disk tells the ledger that it is ready even without its new shards (control plane 5.4).
+/// Asks the new owners of a node's former shards whether the data has arrived. The ledger cannot tell, because a node with a full disk may
+/// report that it is ready before it has the data (specification: control plane 5.4).
 /// </summary>
 internal sealed partial class NewOwners(
     LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients, NetworkClock clock, ILogger<NewOwners> logger)
@@ -19,8 +19,8 @@ internal sealed partial class NewOwners(
     /// <summary>Returns the shards that their owners report as ready.</summary>
     public async Task<ShardIndex[]> ListArrivedAsync(IEnumerable<ShardIndex> shards)
     {
-        // With independent operators, trust the ledger and treat every shard as received. Their nodes report to the ledger only after all
-        // their shards have arrived. If we asked the owners, a dishonest one could answer "not ready" to make us keep our old shards.
+        // Skip this check in a network of independent operators, because a dishonest one could answer "not ready" forever. The ledger is
+        // enough there, because such nodes report ready only after all their shards have arrived.
         if (replica.OrdersByCommittee)
             return [.. shards];
         CommitteeSnapshot committee = committees.Current;

@@ -103,8 +103,8 @@ internal sealed class SliverGrain(
     }
 
     /// <summary>
-    /// Returns whether the node may delete its copy of this shard. It must wait, without a time limit, until a later owner of the shard
-    /// reports on the ledger that it has finished syncing (control plane 5.3).
+    /// Returns whether the node may delete a shard that it no longer owns. The node waits indefinitely for a new owner to report that it
+    /// has synced (specification: control plane 5.3).
     /// </summary>
     private bool MayDelete(Epoch restored)
     {

@@ -95,7 +95,7 @@ public sealed partial class CheckpointKeeper(
     {
         if (!_isJournalVerified)
             await RequireSignedJournalAsync(cancellationToken);
-        // End the pause early when the epoch changes, because light clients are then waiting for the hand-over.
+        // End the pause early when the epoch changes, because light clients need the signed hand-over to the new committee.
         Task rest = Task.WhenAny(Task.Delay(Interval, clock.Underlying, cancellationToken), replica.Headers.NextTurn());
         bool isComplete = await TryHandOverAsync() & await TryCertifyHeadAsync();
         if (_saving.IsFaulted)

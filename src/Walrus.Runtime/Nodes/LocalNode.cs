@@ -77,8 +77,8 @@ public sealed class LocalNode
     internal RunningDeletions Deletions { get; } = new();
 
     /// <summary>
-    /// Delays erasing slivers until the ledger's recovery copies also show that the slivers are no longer needed. Null if the process keeps
-    /// no recovery copies.
+    /// Delays erasing slivers until their deletion has been saved in the ledger's recovery copies. Null if the process keeps no recovery
+    /// copies.
     /// </summary>
     internal IErasureGate? ErasureGate { get; set; }
 

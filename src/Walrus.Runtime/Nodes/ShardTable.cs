@@ -23,7 +23,7 @@ internal sealed class ShardTable(LocalNode node)
         set => Volatile.Write(ref field, value);
     } = new([], [], 0);
 
-    /// <summary>The id of the store that <see cref="Repair"/> describes, or null until the node has examined its store.</summary>
+    /// <summary>The id of the store to which the repair progress belongs. Null until the node has examined its store.</summary>
     public Guid? RepairedStore
     {
         get => Volatile.Read(ref _repairedStore) as Guid?;

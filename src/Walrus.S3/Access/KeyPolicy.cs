@@ -101,8 +101,8 @@ internal sealed class KeyPolicy
     public long StepsFor(AccessRequest request) => (request.Action.ConcernsObject() ? 1 : 2) * _cost.StepsFor(request);
 
     /// <summary>
-    /// Returns the substitute that MinIO accepts for the given action in a policy, such as ListBucket for ListBucketVersions. Returns the
-    /// action itself if it has no substitute.
+    /// Returns a related action whose policy statements also apply to <c>action</c>, as in MinIO. For example, a statement on ListBucket
+    /// also applies to ListBucketVersions. Returns <c>action</c> if there is none.
     /// </summary>
     private static S3Action StandInFor(S3Action action, bool grants) => action switch
     {

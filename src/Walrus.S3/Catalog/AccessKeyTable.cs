@@ -14,7 +14,9 @@ internal static class AccessKeyTable
     /// </summary>
     public const char ExtendedPrefix = '/';
 
-    /// <summary>A condition on the column <c>name</c> that selects the key whose id is the first parameter.</summary>
+    /// <summary>
+    /// A SQL fragment that matches the key id in $1, with or without a leading slash. Put it after the column <c>name</c>.
+    /// </summary>
     public const string MatchesId = "IN ($1, '/' || $1)";
 
     private static readonly AccessKeyReader Reader = new(new SqlColumns(Columns));

@@ -41,8 +41,8 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
         if (compact.Count == 1)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
 
-        // Locking the copy would move the shared bytes to a new blob. That would break backups of the source bucket. They expect a large
-        // object in a compact bucket to stay in its blob, unless the bucket has Object Lock.
+        // Object Lock was enabled on the target during the copy, so the copy must no longer share the source's bytes. Locking would move
+        // them, which would break the source's backups. A retry copies the bytes instead.
         if (compact.Contains((target, true)) && compact.Contains((source, false)))
             throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }

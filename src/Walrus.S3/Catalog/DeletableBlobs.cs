@@ -3,11 +3,9 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>Describes what still depends on a blob object that the catalog lists as unused.</summary>
+/// <summary>What must be checked before deleting a blob object, which is the ledger entry that pays for a blob.</summary>
 /// <param name="HasFiles">Whether the blob holds data for an object version, an uploaded part or a lock record.</param>
-/// <param name="IsNeededByBlobId">
-/// Whether another blob object has the same blob id and is needed by a file, a backup or the last snapshot.
-/// </param>
+/// <param name="IsNeededByBlobId">Whether a file, a backup or the last snapshot needs another blob object with the same blob id.</param>
 /// <param name="Keeper">Another blob object that has the same blob id and is still in use, or null.</param>
 internal sealed record BlobUses(long Id, ObjectId Object, bool HasFiles, bool IsHeld, bool IsNeededByBlobId, ObjectId? Keeper);
 
@@ -21,8 +19,8 @@ internal static class DeletableBlobs
     public const string CreateIndex = $"CREATE INDEX {Index} ON blob (blob_id) WHERE {MayNeedBytes}";
 
     /// <summary>
-    /// The <c>moved</c> flag protects a blob whose files have moved elsewhere, because the last snapshot still looks for them in that blob.
-    /// Earlier releases did not always set the flag. This statement sets it on every unused blob that may need it.
+    /// Sets the <c>moved</c> flag where earlier releases may have missed it. The flag protects an emptied blob while the last snapshot
+    /// still points to that blob.
     /// </summary>
     public const string MarkUnknownMoves = $"""
         UPDATE blob SET moved = 1 WHERE {BlobTable.IsDead} AND id IN (SELECT row_id FROM change) AND EXISTS (
@@ -36,12 +34,10 @@ internal static class DeletableBlobs
 
     private const string Twins = $"FROM blob t WHERE t.blob_id = l.blob_id AND t.id <> l.id AND {MayNeedBytes}";
 
-    // Matches a lost blob object whose files have been stored again since the last snapshot.
+    // Matches a lost blob whose files have been stored again since the last snapshot.
     private const string IsJustRescued = $"t.state = {Gone} AND t.purge_at IS NOT NULL AND t.id IN (SELECT row_id FROM change)";
 
-    /// <summary>
-    /// Returns whether a blob is waiting to be deleted, and needs no grace period. Deleting it may require a new snapshot first.
-    /// </summary>
+    /// <summary>Returns whether any unused blob can be deleted without a grace period. A new snapshot may be needed first.</summary>
     public static async Task<bool> HasReleasedBlobAsync(this SqlSession db) =>
         await db.NumberAsync($"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 LIMIT 1") != 0;
 
@@ -91,14 +87,14 @@ internal static class DeletableBlobs
             """,
             blobs, db.Now);
 
-        // An empty blob's row is updated again after every grace period, and that must not trigger a new snapshot each time. Snapshots
-        // ignore blobs that have no bucket, so clear the bucket.
+        // Snapshots ignore blobs that have no bucket, so detach the empty blobs from their buckets. Their rows are updated periodically,
+        // and each update would otherwise trigger a new snapshot.
         db.Execute($"UPDATE blob SET bucket = {BlobTable.NoBucket} WHERE id {db.InList} AND live = 0", blobs);
     }
 
     /// <summary>
-    /// Finds unused blobs that the last snapshot does not need. A blob qualifies if it became unused before the snapshot, if it is newer
-    /// than the snapshot, or if it is already being deleted. Only the oldest unused blobs are examined, because there may be millions.
+    /// Finds unused blobs that the last snapshot does not refer to, or that are already being deleted. There may be millions, so only the
+    /// oldest are examined.
     /// </summary>
     private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
         $"""

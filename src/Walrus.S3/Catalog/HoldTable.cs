@@ -78,17 +78,13 @@ internal static class HoldTable
             WHERE q.object_id = {blob}.object_id AND h.number <= coalesce(q.last_hold, h.number))
         """;
 
-    /// <summary>
-    /// After a restore, finds the active holds that the restored backup did not contain, which belong to newer backups. Returns the lowest
-    /// of their numbers, or 0 if there are none.
-    /// </summary>
+    /// <summary>Returns the number of the oldest active hold that is newer than the restored backup, or 0 if there is none.</summary>
     public static Task<long> FindHoldUnknownToBackupAsync(this SqlSession db) =>
         db.NumberAsync("SELECT min(number) FROM backup_hold WHERE ended = 0 AND id > (SELECT snapshot_last_id FROM state)");
 
     /// <summary>
-    /// After an older backup is restored, S3 might delete blobs that newer backups still need. This method puts a hold on the given blobs
-    /// if they are at that risk. It skips blobs that may contain public files, because backups already contain those files. Call
-    /// <see cref="ApplyHolds"/> afterwards.
+    /// After an old backup is restored, protects the blobs that later backups may need and S3 might delete. Skips blobs that may contain
+    /// public files, because backups store those files themselves. Call <see cref="ApplyHolds"/> afterwards.
     /// </summary>
     public static async Task HoldUnlessKeptAsync(this SqlSession db, IEnumerable<Placement> blobs, long firstHold)
     {

@@ -50,8 +50,8 @@ internal static class MovableBlobs
         db.Execute($"UPDATE blob SET touched = $2 WHERE id {db.InList} AND live > 0", blobs, db.Now);
 
     /// <summary>
-    /// Sets the <c>moved</c> flag on the blobs that these extents are about to leave. The last catalog snapshot still points to those
-    /// blobs. The flag stops S3 from deleting them to make room for the next snapshot.
+    /// Sets the <c>moved</c> flag on the blobs that these extents are about to leave. The last snapshot still points to those blobs, so S3
+    /// must keep them even when space is short.
     /// </summary>
     public static async Task MarkMovedAsync(this SqlSession db, long[] extents)
     {
@@ -59,7 +59,9 @@ internal static class MovableBlobs
             db.Execute($"UPDATE blob SET moved = 1 WHERE moved = 0 AND id IN (SELECT blob FROM extent WHERE id {db.InList})", extents);
     }
 
-    /// <summary>Marks blobs as not mergeable if they contain unencrypted files. Release 1.3 marked such blobs as mergeable.</summary>
+    /// <summary>
+    /// Marks blobs with unencrypted files as not mergeable, because people may link to their ids. Release 1.3 marked them as mergeable.
+    /// </summary>
     public static void KeepPublicBlobs(this SqlSession db, long[] blobs) => db.Execute(
         $"""
         UPDATE blob SET mergeable = 0

@@ -31,8 +31,8 @@ internal static class SnapshotFormat
         WriteAsync(db, new GZipStream(destination, CompressionLevel.Fastest, leaveOpen: true), tables, onlyChanges ? 0 : null, progress);
 
     /// <summary>
-    /// Saves the rows that changed after <c>afterChange</c>, without compression. Such rows mostly hold encrypted files, which do not
-    /// compress. If <c>afterChange</c> is null, saves all rows and compresses them.
+    /// Saves the rows that changed after <c>afterChange</c>, or all rows if it is null. Only a full save is compressed, because recent rows
+    /// mostly contain small encrypted files.
     /// </summary>
     public static Task SaveStepAsync(SqlSession db, Stream destination, long? afterChange, CancellationToken cancellationToken)
     {

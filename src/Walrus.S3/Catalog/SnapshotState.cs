@@ -54,8 +54,8 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
         static row => (row.GetInt64("snapshot_number"), row.GetString("snapshot_token")), newest, token);
 
     /// <summary>
-    /// Cancels a snapshot attempt that has stored nothing. Keeps the token if another attempt shares it, because that attempt may have
-    /// stored a snapshot.
+    /// Cancels a snapshot attempt that has stored nothing. Has no effect if another attempt uses the same token, because that attempt may
+    /// have succeeded.
     /// </summary>
     public static void CancelAttempt(SqlSession db, long number, string token) =>
         db.Execute("UPDATE state SET snapshot_token = NULL WHERE snapshot_number = $1 AND snapshot_token = $2", number, token);

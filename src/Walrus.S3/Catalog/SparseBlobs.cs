@@ -22,9 +22,9 @@ internal static class SparseBlobs
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
-    // Matches a blob whose deleted files a backup may still need: the blob is held, and has changed since the oldest active hold began.
-    // Rewriting such a blob can wait. Do not postpone all held blobs: if each hold begins before the previous one ends, their space would
-    // never be freed. A hold's number is its start time in seconds.
+    // Matches a blob whose deleted files may still be needed by a backup, because it changed after the oldest active hold began. Only these
+    // blobs wait for their rewrite. If all held blobs waited, overlapping holds could block them forever.
+    // A hold's number is its start time in seconds.
     private static readonly string HasHeldDeletions =
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 
@@ -48,7 +48,7 @@ internal static class SparseBlobs
             """,
         except, untouchedSince, limit);
 
-    /// <summary>Lists the blobs that match the SQL that <c>condition</c> returns.</summary>
+    /// <summary>Lists the blobs that match a SQL condition. The <c>condition</c> callback receives the SQL for a blob's encoding.</summary>
     private static async Task<List<SparseBlob>> ListAsync(this SqlSession db, Func<string, string> condition, params object?[] values)
     {
         // Older schemas have no "compact" column, so the query and its condition use 0 in its place.

@@ -22,15 +22,15 @@ internal static class UnpackedExtents
         CREATE INDEX unpacked_by_blob ON unpacked (object_id)
         """;
 
-    /// <summary>Returns any blob that still has rows in <c>unpacked</c>, or null if there is none.</summary>
+    /// <summary>Returns a blob whose files a restore has copied into the database, or null if none is left to check.</summary>
     public static async Task<ObjectId?> FindFormerBlobAsync(this SqlSession db, ISqlEngine engine) =>
         await db.NumberAsync(engine.CountTables, "unpacked") == 0
             ? null
             : await db.FindAsync("SELECT object_id FROM unpacked LIMIT 1", static row => (ObjectId?)row.GetObjectId(0));
 
     /// <summary>
-    /// Lists the files that were copied from the given blob into the database, and are still in the database. Each result gives the file's
-    /// former location in the blob.
+    /// Lists the restored files that came from the given blob and have not been packed again. Each result gives the file's former location
+    /// in the blob.
     /// </summary>
     public static Task<List<Extent>> ListFormerExtentsAsync(this SqlSession db, ObjectId blob) => db.QueryAsync(
         $"""
@@ -42,8 +42,8 @@ internal static class UnpackedExtents
         ExtentTable.Reader.Read, blob);
 
     /// <summary>
-    /// Points the extents back at their original blob, and drops the copies that a restore put in the database. If the blob is being
-    /// deleted, the extents stay in the database. Either way, removes the blob's rows from <c>unpacked</c>.
+    /// Links the restored extents to their original blob again, and drops their bytes from the database. Skips this if the blob is being
+    /// deleted. Always removes the blob from the table <c>unpacked</c>.
     /// </summary>
     public static async Task ReturnToBlobAsync(this SqlSession db, ObjectId blob, long[] extents)
     {

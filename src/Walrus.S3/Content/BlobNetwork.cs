@@ -43,7 +43,8 @@ internal sealed class BlobNetwork(
     public bool IsCompact(BlobId blob) => account.IsCompact(blob);
 
     /// <summary>
-    /// Prepares a new blob. A single file becomes a plain blob. Several files become a quilt, or are concatenated into a pack.
+    /// Prepares a new blob. A single file becomes a plain blob. Several files are combined in the format that the plan specifies: a quilt
+    /// or a pack.
     /// </summary>
     public NewBlob Combine(IReadOnlyList<IBlobSource> files, StorePlan plan)
     {
@@ -67,9 +68,8 @@ internal sealed class BlobNetwork(
         uint lifetime = terms.LifetimeFor(blob.Plan.LockedEpoch);
         Epoch end = account.Epoch.Plus(lifetime);
 
-        // Spare space is what deleted blobs have left behind. A blob stored there gets the maximum lifetime. A locked blob cannot be
-        // deleted, so it could occupy that space long after its lock ends. It therefore uses spare space only if the first attempt found
-        // the network full.
+        // Reusing the storage of deleted blobs gives the new blob the maximum lifetime. That wastes space for a locked blob, which cannot
+        // be deleted early. So a locked blob reuses storage only if the network is full.
         bool usesSpare = blob.Plan.LockedEpoch is null || isRetry;
         StoreRequest request = new()
         {

@@ -43,7 +43,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
         if (blob.Plan.CanWait)
             throw S3Exception.ServiceUnavailable($"A compact blob could not be stored: {compact.FallbackCause}");
 
-        // If a failed attempt with the compact encoding has reserved storage, the attempt with the full encoding reuses that storage.
+        // Fall back to the full encoding. Any storage that the failed attempt reserved is reused.
         StorePlan fallback = blob.Plan with { Encoding = BucketEncoding.Full, Grows = blob.Plan.Purpose == StorePurpose.Purge };
         return (await TryStoreAsync(blob with { Plan = fallback }, cancellationToken))!;
     }
@@ -82,7 +82,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
             await budget.MeasureAsync();
             Shortage? shortage = budget.FindShortage(demand);
 
-            // Deleting blobs frees disk space only after a delay, so it cannot help an urgent write.
+            // A write that cannot wait gives up if the disks are full, because deleting blobs frees disk space only after a delay.
             if (shortage is null || !mayFreeMore || (shortage.IsOnDisks && !demand.Plan.CanWait))
                 return shortage;
         }

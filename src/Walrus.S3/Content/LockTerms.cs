@@ -24,7 +24,8 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
     public long EpochAfter(DateTimeOffset until) => account.Epoch.Value + EpochsIn(until - clock.Underlying.GetUtcNow()) + 1;
 
     /// <summary>
-    /// Returns the number of epochs to buy for a blob whose locks end in the given epoch. A blob without locks gets the maximum lifetime.
+    /// Returns the number of epochs to buy for a blob. A deletable blob gets the maximum. A locked blob's space cannot be freed early, so
+    /// it gets only what its locks need, with a minimum of twice the <see cref="Margin"/>.
     /// </summary>
     public uint LifetimeFor(long? lockedEpoch) =>
         lockedEpoch is { } epoch ? (uint)Math.Min(Math.Max(epoch - account.Epoch.Value, 2 * Margin), account.MaxEpochs) : account.MaxEpochs;

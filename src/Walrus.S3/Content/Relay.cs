@@ -42,9 +42,8 @@ internal sealed class Relay
                 bool startsEarly = latest is not null && ((mayOverlap && isCompact) || await latest.NearsEndAsync());
                 using Permit? permit = startsEarly ? TryTakePermit() : null;
 
-                // Load two compact blobs at a time, so that one is fetched while the other is decoded. Otherwise, a blob starts only when
-                // the previous one is nearly sent, because blobs with the full encoding would compete for memory. The second blob always
-                // waits like this, so that the first one arrives sooner.
+                // Load two compact blobs at a time, so that one is fetched while the other is decoded. Blobs with the full encoding need
+                // too much memory for that. The first blob loads alone until it is nearly sent, so that the response starts sooner.
                 mayOverlap = isCompact && latest is not null;
                 if (permit is null)
                     await before;

@@ -32,8 +32,8 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
                 held += committee.PairsOf(member, blob).Count(pair => subject.Axes.All(axis => answer.Contains(pair, axis)));
         }
 
-        // A quorum of the shards is enough for a full blob. A compact blob needs about that many just to be read, which leaves no margin.
-        // It counts as healthy only if every shard has it.
+        // A blob with the full encoding is healthy if a quorum of shards has it. A compact blob has less redundancy, so every shard must
+        // have it.
         if (subject.IsCompact ? held == shards : ShardWeights.IsQuorum(held, shards))
             return null;
 
@@ -94,7 +94,7 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
             .DistinctBy(static node => node.NodeId).Where(node => Committee.Find(node.NodeId) is null);
 
         /// <summary>
-        /// Returns whether either axis has enough slivers for a read. The sliver pairs in <c>unknown</c> are assumed to exist.
+        /// Returns whether there are enough primary or secondary slivers for a read. Those in <c>unknown</c> are assumed to exist.
         /// </summary>
         public bool MayBeReadable(SliverInventory?[] answers, List<SliverPairIndex> unknown)
         {

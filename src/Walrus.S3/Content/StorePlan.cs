@@ -12,9 +12,7 @@ internal enum StorePurpose
 {
     Upload,
 
-    /// <summary>
-    /// Enforces an existing Object Lock on the network, by storing the version's content and lock record in permanent blobs.
-    /// </summary>
+    /// <summary>Enforces a compliance-mode Object Lock, by storing the version's content and lock record in permanent blobs.</summary>
     Lock,
 
     /// <summary>Moves small files from the database to the network.</summary>
@@ -49,14 +47,14 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     public bool MakesPack { get => field || Encoding == BucketEncoding.Compact; init; }
 
     /// <summary>
-    /// Whether this write moves existing files and uses more space than it frees. This happens if the files are converted to the full
-    /// encoding, or if a backup still needs their old blob.
+    /// Whether this maintenance write increases the used space. That happens when it converts files to the full encoding, or when the old
+    /// blob must be kept for a backup.
     /// </summary>
     public bool Grows { get; init; }
 
     /// <summary>
-    /// Whether the write can be postponed. If the compact encoding is unavailable, such a write fails. Other writes fall back to the full
-    /// encoding.
+    /// Whether the write can be retried later if the compact encoding is unavailable. Writes that cannot wait use the full encoding
+    /// instead.
     /// </summary>
     public bool CanWait => Purpose is StorePurpose.Rewrite or StorePurpose.Merge or StorePurpose.Conversion;
 

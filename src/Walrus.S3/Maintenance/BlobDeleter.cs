@@ -45,11 +45,12 @@ internal sealed class BlobDeleter(
         DeleteAsync(static db => db.FindReleasedBlobsAsync(BlobNetwork.GracePeriod, BlobsPerBatch), cancellationToken);
 
     /// <summary>
-    /// Deletes the blobs of deleted S3 objects, even if the last snapshot refers to them. This is the last resort when the network has no
-    /// space for a new snapshot.
+    /// Deletes the blobs of deleted S3 objects without waiting for a new snapshot. Restoring the current snapshot would then list objects
+    /// that have no data. Use this method only when a new snapshot does not fit.
     /// </summary>
     public async Task<int> GiveUpDeletedObjectsAsync(CancellationToken cancellationToken) =>
-        // A schema from before release 1.3 cannot tell whether a blob's files were deleted or only moved to another blob.
+        // Schemas before release 1.3 do not record whether a blob's files were deleted or moved. The snapshot still needs the old blobs of
+        // moved files, so delete nothing.
         catalog.IsUpgraded ? await DeleteAsync(static db => db.FindBlobsOfDeletedFilesAsync(BlobsPerBatch), cancellationToken) : 0;
 
     /// <summary>Deletes a batch of blobs. The account keeps their reservations for later uploads.</summary>
@@ -75,8 +76,8 @@ internal sealed class BlobDeleter(
             cancellationToken);
         return dead.Length + kept;
 
-        // BurnBlob is safe for data under an S3 object lock. It removes only the ledger's record, and the nodes keep a permanent blob until
-        // its end epoch.
+        // Permanent blobs cannot be deleted, so they are burned. That removes only the ledger's record, and the nodes keep any locked data
+        // until it expires.
         Command Remove(BlobObject blob) => blob.Deletable && blob.End > account.Epoch ? new DeleteBlob(blob.Id) : new BurnBlob(blob.Id);
     }
 
@@ -95,8 +96,8 @@ internal sealed class BlobDeleter(
         if (blob.HasFiles || blob.IsHeld || snapshot.Contains(blob.Object))
             return true;
 
-        // Two blob objects can pay for the same bytes. If those bytes are needed, this object may be deleted only if the other one (the
-        // keeper) exists. Check that on the ledger, because after a ledger restore the catalog may list objects that no longer exist.
+        // Several ledger objects can pay for the same blob, and a needed blob must keep at least one. Ask the ledger whether another one
+        // exists, because the catalog may be wrong after a restore.
         bool isKeptByAnother = blob.Keeper is { } keeper && account.Holds(keeper);
         return blob.IsNeededByBlobId && account.Holds(blob.Object) && !isKeptByAnother;
     }

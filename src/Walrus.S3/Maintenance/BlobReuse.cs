@@ -22,8 +22,7 @@ internal sealed class BlobReuse(
     private volatile bool _isDone;
 
     /// <summary>
-    /// If the catalog was just restored, links its files to the blobs that used to hold them. Call this before packing files or deleting a
-    /// blob.
+    /// Avoids storing restored files again if the nodes still have their original blobs. Call this before packing files or deleting a blob.
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -41,7 +40,7 @@ internal sealed class BlobReuse(
         _isDone = true;
     }
 
-    /// <summary>Lists the files that are still readable from this blob. Their restored copies in the database are not needed.</summary>
+    /// <summary>Lists the restored files that can still be read from their original blob, and so need not be stored again.</summary>
     private async Task<long[]> ListIntactAsync(ObjectId blob, SliverCensus census, CancellationToken cancellationToken)
     {
         if (!account.Holds(blob))
@@ -63,8 +62,8 @@ internal sealed class BlobReuse(
         }
         catch (SpoolFullException)
         {
-            // There is no temporary space to check the blob, so its files stay in the database. Do not wait for space. Deletions wait for
-            // this check, and they may be the only way to free space.
+            // Treat the blob as unreadable if there is no disk space to download it. Waiting for space could deadlock, because all
+            // deletions wait for this check.
             return false;
         }
     }

@@ -135,8 +135,8 @@ internal sealed class DiskRelief(
     }
 
     /// <summary>
-    /// Frees space for a snapshot by deleting old snapshots and unused blobs. The last snapshot may still refer to the blobs of objects
-    /// that no longer exist. Those blobs are deleted only as a last resort.
+    /// Frees space for a new snapshot. Tries old snapshots and unreferenced blobs first. As a last resort, deletes the blobs of objects
+    /// that users have deleted since the previous snapshot.
     /// </summary>
     private async Task<int> MakeRoomForSnapshotAsync(CancellationToken cancellationToken)
     {

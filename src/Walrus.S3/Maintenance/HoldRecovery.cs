@@ -19,8 +19,8 @@ internal sealed partial class HoldRecovery(
     private const int PageSize = 200;
 
     /// <summary>
-    /// If the catalog was just restored from a backup, recovers the holds of the backups that were taken after that one. Call this before
-    /// deleting a blob or taking a snapshot.
+    /// Restoring an old backup loses the holds that protect later backups. This method recovers those holds. Call it before deleting a blob
+    /// or taking a snapshot.
     /// </summary>
     public async Task RecoverAsync(CancellationToken cancellationToken)
     {
@@ -46,7 +46,8 @@ internal sealed partial class HoldRecovery(
         await using FileStream file = reader.CreateTemporaryFile();
         if (!await reader.TryAppendAsync(index.ChainOf(newest.Blob.Id), file, cancellationToken))
         {
-            // Give up after the retention period, so that a permanently lost snapshot does not block all later snapshots.
+            // Keep retrying during the retention period. After that, treat the holds as lost, so that one unreadable snapshot cannot block
+            // new snapshots forever.
             if (clock.GetUtcNow() - newest.Label.Taken < SnapshotRetention.Period)
                 throw S3Exception.ServiceUnavailable("A snapshot has the holds of later backups, but the nodes cannot deliver it.");
             LogHoldsLost(newest.Label.Taken);
@@ -65,8 +66,7 @@ internal sealed partial class HoldRecovery(
     }
 
     /// <summary>
-    /// Extends the holds of newer backups to the blobs that S3 might delete after a restore. The restored catalog is older than those
-    /// backups, so a blob that looks unused may still be needed by one of them.
+    /// Protects blobs that look unused after a restore. A backup that is newer than the restored one may still need them.
     /// </summary>
     private async Task WidenAsync(long firstHold, CancellationToken cancellationToken)
     {

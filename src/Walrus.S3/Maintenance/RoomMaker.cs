@@ -18,7 +18,7 @@ internal sealed partial class RoomMaker(
 
     /// <summary>
     /// Tries the maintenance tasks in order until one makes progress, and returns false if none does. Concurrent callers share one attempt.
-    /// Callers cannot cancel the attempt, because a partly rewritten blob would keep occupying the space that is reserved for rewrites.
+    /// The attempt cannot be canceled, because a half-written blob would waste the maintenance reserve.
     /// </summary>
     public async Task<bool> StepAsync()
     {

@@ -72,7 +72,8 @@ internal sealed partial class S3Health(
     {
         Shortage? shortage = budget.Refusal ?? budget.MissingReserve;
 
-        // Report no shortage if the next upload can free the space itself, by taking a snapshot and deleting unused blobs.
+        // Report no shortage if unused blobs can be deleted, because the next upload triggers that. Deleting them may need space for a
+        // snapshot.
         if (shortage is null || (budget.CanSave && await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync)))
             return null;
         return budget.Explain(shortage, await rewriter.ExplainWasteAsync(shortage, CancellationToken.None));

@@ -25,8 +25,8 @@ internal sealed record EventFilter(string[] Types, string Prefix, string Suffix)
         && (HasSuffix(key) || key.EndsWith(WebUtility.UrlDecode(Suffix), StringComparison.Ordinal));
 
     /// <summary>
-    /// Returns the prefix for which a listener needs permission to list, such as <c>logs/</c> for <c>logs/*/error</c>. Do not use it to
-    /// filter keys for a rule: <c>MatchesKeyInRule</c> also accepts the key <c>a b</c> for the prefix <c>a%20b</c>.
+    /// Returns the prefix up to its first wildcard, such as <c>logs/</c> for <c>logs/*/error</c>. Use it only to check a listener's
+    /// permissions. Do not filter a rule's keys with it, because a rule's prefix may be URL-encoded.
     /// </summary>
     public string FindCommonPrefix() => Prefix.Split('*')[0];
 

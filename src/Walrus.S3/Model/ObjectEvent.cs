@@ -35,7 +35,10 @@ internal sealed record ObjectEvent(string Name, DateTimeOffset Time, string Buck
     /// <summary>A new object's owner, ACL and tags. They determine whether a listener may see the object's metadata.</summary>
     public ObjectAttributes? Access { get; init; }
 
-    /// <summary>The older version that became current because of this deletion. Only listeners use it.</summary>
+    /// <summary>
+    /// The older version that became current because of this deletion. Only <c>mc mirror</c> listeners receive it, in place of the
+    /// deletion.
+    /// </summary>
     public ObjectEvent? Revealed { get; init; }
 
     /// <summary>The id of the notification rule that selected the event, or null for a listener.</summary>

@@ -8,8 +8,8 @@ namespace Walrus.S3.Notifications;
 /// <summary>Starts this process's event listeners and limits their number. Also deletes old events from the catalog's feed.</summary>
 internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : IJob
 {
-    // Each user may have 100 listeners. Once the process has 200 in total, that limit drops to 10, except for the root key. There is no
-    // overall limit, because only the operator can add users.
+    // Each user may have 100 listeners. Once the process has 200, every user except root is limited to 10. This bounds the total, because
+    // only the operator can add users.
     public const int MaxListenersPerUser = 100, MinListenersPerUser = 10, BusyListeners = 200;
 
     /// <summary>The minimum time for which an event stays in the feed.</summary>

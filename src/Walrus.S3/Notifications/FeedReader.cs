@@ -7,8 +7,8 @@ namespace Walrus.S3.Notifications;
 /// <summary>A page of consecutive events that all listeners in a process share.</summary>
 internal sealed class FeedPage(CatalogDatabase catalog)
 {
-    // Each page has its own caches, so permissions are always read after the page's events. With a shared cache, a listener could still
-    // receive new events after its permission was revoked.
+    // Permissions are cached for only one page of events. With a longer-lived cache, a listener could still receive new events after its
+    // permission was revoked.
     private readonly ConcurrentDictionary<long, Lazy<Task<Bucket?>>> _buckets = [];
     private readonly ConcurrentDictionary<string, Lazy<Task<Lookup>>> _keys = [];
 

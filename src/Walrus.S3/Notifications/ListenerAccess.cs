@@ -13,7 +13,8 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
 {
     private Caller Caller => subscription.Question.Caller;
 
-    // A request to listen for events has no delimiter or max-keys parameter, so policy conditions treat both parameters as absent.
+    // A listener has no delimiter or max-keys parameter, so policy conditions see them as absent. Only ListingContext has a prefix, which
+    // comes from the listener's filter.
     private AccessContext Context =>
         subscription.Question.Context.With("s3:prefix", null).With("s3:delimiter", null).With("s3:max-keys", null) with
         {
@@ -39,7 +40,7 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
 
     public async Task<Visibility> FindVisibilityAsync(Bucket bucket)
     {
-        // Like ListBuckets, a listener on the whole server does not cover the buckets of other users, even if they are public.
+        // A subscription to all buckets excludes the buckets of other users, even public ones. ListBuckets does the same.
         if ((subscription.Bucket is null && !Caller.Reaches(bucket)) || await FindRefusalAsync(bucket) is not null)
             return Visibility.Nothing;
 

@@ -25,7 +25,7 @@ internal sealed record Subscription(S3KeyBody Key, Bucket? Bucket, EventFilter F
     /// </summary>
     public bool IsMirror { get; init; }
 
-    /// <summary>Returns the event in the form that this client receives, or null if the client's filter excludes it.</summary>
+    /// <summary>Returns the event to send to this client, or null if the client's filter excludes it.</summary>
     public ObjectEvent? Select(ObjectEvent change)
     {
         // A mirror receives events only for the current version of an object.

@@ -83,8 +83,8 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
         }
         catch (ProxiedRequestException page) when (page.StatusCode is { } status && target.Url.Scheme == Uri.UriSchemeHttp)
         {
-            // Treat the status code as the webhook's own response. The HTTP handler throws this exception because it assumes that HTML
-            // error pages come from a proxy, but the webhook's web framework can also send them.
+            // Treat the status as the webhook's own response. If a proxy is used, our HTTP handler blames it for HTML error pages, but a
+            // webhook can send them too.
             return Attempt.Of((int)status);
         }
         catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))

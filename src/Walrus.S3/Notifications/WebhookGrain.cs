@@ -51,8 +51,8 @@ internal sealed class WebhookGrain(
         }
         catch
         {
-            // Move to another silo if this one has lost contact with the ledger. A move resets the retry delays, so do not check on every
-            // call.
+            // Move to another silo if this one has lost contact with the ledger. This is done only after a failure, because moving resets
+            // the retry delays.
             this.MoveIfCutOff(replica);
             throw;
         }

@@ -32,8 +32,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     // events.
     private readonly RequestLimit _limit = new(limits.RequestTimeout), _repeatLimit = new(limits.RequestTimeout);
 
-    // Timeouts often affect consecutive events. After an event's first timeout, events with nearby sequence numbers therefore get a lower
-    // priority for a while.
+    // An event that recently timed out. Events with nearby sequence numbers are likely to time out too, so they get a lower priority for a
+    // while.
     private (long Sequence, TimeSpan Until) _avoided;
 
     // The earliest time at which a retry may be sent ahead of new events.
@@ -43,7 +43,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     /// <param name="IsRepeat">Whether this request retries an event whose last request timed out.</param>
     private sealed record Request(StoredEvent Stored, Task<Attempt> Response, TimeSpan Started, int Load, bool IsRepeat)
     {
-        /// <summary>Whether this request retries a timed-out event in a slot that no new event was waiting for.</summary>
+        /// <summary>Whether this is a retry after a timeout that was sent only because no new events were waiting.</summary>
         public bool UsesSpareRoom { get; init; }
 
         public int LaterSuccesses { get; set; }
@@ -63,8 +63,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. Retries marked <c>UsesSpareRoom</c> are subtracted from the load. They will probably time out
-    /// again, and new events should not have to wait for that.
+    /// Whether a new event can be sent now. Low-priority retries do not count against the limit, because they will probably time out again
+    /// and must not delay new events.
     /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
 
@@ -75,15 +75,17 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
 
     private int Repeats => _open.Count(static request => request.IsRepeat);
 
-    /// <summary>How long an event that is due may be passed over for other events.</summary>
+    /// <summary>
+    /// How long a retry must be overdue before it may go ahead of new events. Also how long the neighbors of a timed-out event get a lower
+    /// priority.
+    /// </summary>
     private TimeSpan MaxDeferral => 3 * limits.RequestTimeout;
 
     private TimeSpan Now => time.GetElapsedTime(_created);
 
     /// <summary>
-    /// Returns the events that can be sent now, in sending order. Each object key contributes only its oldest event, and only if that event
-    /// is due and no request for the key is in progress. Retries come last, so that they do not block new events. One retry may come first
-    /// if it has waited too long.
+    /// Returns the events that can be sent now, in sending order. Events for the same object key are sent one at a time, oldest first. New
+    /// events go before retries, except for one retry that has waited too long.
     /// </summary>
     public Queue<StoredEvent> ChooseDue(List<StoredEvent> waiting)
     {
@@ -175,8 +177,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
-        // Decide whether the earlier requests that are still open are stuck. One fast success is enough evidence. Slow successes count only
-        // when there are many, because a busy webhook may answer in any order.
+        // A fast response shows that the webhook is not busy, so earlier open requests must be stuck. Slow responses prove this only in
+        // large numbers, because a busy webhook may answer in any order.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

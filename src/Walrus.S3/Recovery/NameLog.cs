@@ -14,13 +14,12 @@ internal sealed record NameLogEnd(string Log, long Length, uint Checksum);
 
 /// <summary>Describes where a <c>NameLog</c> starts, and how up to date it is.</summary>
 /// <param name="Base">The snapshot to load before replaying the log. Null if the log starts with a full copy of the catalog.</param>
-/// <param name="LastSnapshot">A snapshot's number. Replaying the log gives a catalog that is at least as new as that snapshot.</param>
+/// <param name="LastSnapshot">The number of the newest snapshot whose changes the log is known to include.</param>
 internal sealed record NameLogSummary(ObjectId? Base, long LastSnapshot);
 
 /// <summary>
-/// A temporary file that holds the catalog's changes since a snapshot. Changes are appended in batches, called steps. Each step is
-/// encrypted once, and the file is then copied to each disk independently. The format is described in
-/// <c>docs/reference/storage-format.md</c>.
+/// An encrypted temporary file that holds the catalog's changes since a snapshot. Changes are appended in batches, called steps. Each disk
+/// copies the new steps at its own pace. The format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
 internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapshot) : IDisposable
 {
@@ -70,8 +69,8 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
     }
 
     /// <summary>
-    /// Reads bytes from the log without decrypting them, and returns the number of bytes read. Use it only for data that has been
-    /// completely appended. This method is thread-safe.
+    /// Reads raw, encrypted bytes from the log, and returns the number of bytes read. This method is thread-safe, but must not read a range
+    /// that is still being written.
     /// </summary>
     public int Read(long offset, Span<byte> buffer) => RandomAccess.Read(_file.SafeFileHandle, buffer, offset);
 

@@ -7,9 +7,9 @@ using Walrus.S3.Maintenance.Snapshots;
 namespace Walrus.S3.Recovery;
 
 /// <summary>
-/// Writes the catalog's changes into a <see cref="NameLog"/> in batches called steps, and starts a new log after each snapshot. Each step
-/// captures the catalog at an exact ledger position. Otherwise a restored catalog could refer to blobs that the restored ledger has not yet
-/// created or has already deleted. Only one step may run at a time, and no other process may use the catalog.
+/// Writes the catalog's changes to a <see cref="NameLog"/> in batches, called steps. Each step records the exact ledger position, so that
+/// the catalog and the ledger can be restored to the same moment. Only one step may run at a time, and no other process may use the
+/// catalog.
 /// </summary>
 internal sealed class NameSteps(
     S3Setup setup, CatalogDatabase catalog, ISqlEngine engine, CatalogFence fence, SnapshotIndex index, ChangeGate gate,
@@ -20,18 +20,16 @@ internal sealed class NameSteps(
     private long _lastChange, _firstStepBytes;
 
     /// <summary>
-    /// Detects that the ids in the <c>change</c> table may have been reset. If any field of this record changes, a new log must be started.
+    /// Values that change whenever the ids in the <c>change</c> table may have been reset. A reset requires a new <c>NameLog</c>.
     /// </summary>
     private sealed record Numbering(ObjectId? Head, long LoadStamp, long Failures);
 
     /// <summary>
-    /// Appends any new catalog changes to the current log. Returns that log and the matching ledger position. The next call may start a new
-    /// log and dispose this one.
+    /// Appends any new catalog changes to the log. Returns the log and the ledger's position at that moment. The next call may dispose the
+    /// log, so call <c>Share</c> to keep it open.
     /// </summary>
     /// <param name="folder">The folder for new logs.</param>
-    /// <param name="maxGrowth">
-    /// A log is replaced once it exceeds twice its initial size plus this many bytes. The new log omits outdated versions of rows.
-    /// </param>
+    /// <param name="maxGrowth">The log is compacted once it exceeds twice its initial size plus this many bytes.</param>
     /// <exception cref="S3Exception">The catalog is unavailable or outdated.</exception>
     public async Task<(LedgerPlace Place, NameLog Log)> TakeAsync(string folder, long maxGrowth, CancellationToken cancellationToken)
     {

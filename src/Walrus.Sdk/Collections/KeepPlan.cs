@@ -68,7 +68,7 @@ internal sealed class KeepPlan
     public static UInt128 Estimate(long size, HoldingBody holding, Epoch until, Prices prices, Keeping keeping) =>
         Plan(new SizedBlob(default, size), holding, until, prices, keeping)?.CostAt(prices) ?? 0;
 
-    /// <summary>Estimates the cost of funding automatic renewal for a new blob that will be stored until <paramref name="end"/>.</summary>
+    /// <summary>Estimates the cost of renewing a new blob automatically from epoch <c>end</c> to epoch <c>until</c>.</summary>
     public static UInt128 EstimateNew(long size, EncodingType encoding, Epoch end, Epoch until, Prices prices, Keeping keeping)
     {
         HoldingBody planned = new(default, end.Value, end.Value, Owned: [], Kept: null, EncodingType: $"{encoding}");

@@ -329,9 +329,8 @@ internal sealed class Publication
         if (IsUsable() && IsReadable(holding))
             return id;
 
-        // The same content gets the same idempotency key, so the gateway reuses the existing blob object. This makes it free to resend data
-        // that the nodes have lost. But the existing object may be unsuitable, for example deletable when it must be permanent. The suffix
-        // then changes the key, so that the gateway creates a new object.
+        // The gateway reuses an existing blob object if the idempotency key matches, so the content is paid for only once. If that object
+        // is unsuitable, for example deletable instead of permanent, a suffix forces a new one.
         string suffix = holding.EndEpoch is null || IsUsable() ? "" : $"/{_need.End}";
         StoreOptions options = new()
         {

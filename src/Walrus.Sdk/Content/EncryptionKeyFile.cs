@@ -22,8 +22,7 @@ internal static partial class EncryptionKeyFile
         if (Hex().IsMatch(joined))
             return Convert.FromHexString(joined[^(2 * KeyBytes)..]);
 
-        // A long passphrase can look like Base64 once its spaces are removed. So allow white space inside the text only if it ends with
-        // Base64's padding, '='.
+        // Ignore white space only in text that ends with '='. Otherwise a passphrase of several words could be mistaken for Base64.
         string padded = joined.EndsWith('=') ? joined : $"{text}=";
         return Base64().IsMatch(padded) ? Convert.FromBase64String(padded.Replace('-', '+').Replace('_', '/')) : null;
     }

@@ -29,8 +29,7 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
     public int SegmentsWithErrors => _segmentsWithErrors.Count;
 
     /// <summary>
-    /// Records an I/O error in a read that spans several entries. Only the segment is recorded, because the bad sector may belong to an
-    /// entry that was not requested.
+    /// Records an I/O error for a whole segment. Use it when a read covered several entries, so the damaged entry is unknown.
     /// </summary>
     public void RecordError(uint segment) => _segmentsWithErrors[segment] = true;
 

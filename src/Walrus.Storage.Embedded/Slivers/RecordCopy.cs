@@ -35,8 +35,8 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
             byte[] expected = new byte[location.HeaderLength];
             LogRecords.WriteHeader(expected, put, location, seed);
             LogRecordHeader header = new(LogRecordKind.Put, key, location.Length, put.PayloadChecksum, location.Record, default);
-            // The header contains the payload's checksum, so a damaged payload would make the rebuilt header differ from the stored one in
-            // several bytes. If only one byte differs, the damage is in the stored header.
+            // The expected header includes a checksum computed from the payload. A damaged payload would change several of its bytes. So if
+            // at most one byte differs, the payload is intact.
             int wrong = expected.Where((value, i) => value != bytes.Whole.Span[i]).Count();
             return copy = wrong <= 1 ? new RecordCopy(header, location, bytes) : null;
         }
@@ -69,8 +69,8 @@ internal sealed record RecordCopy(LogRecordHeader Header, LogLocation Location, 
     public void Dispose() => Payload?.Dispose();
 
     /// <summary>
-    /// Groups each blob's entries into one bundle. A lone entry that came from a bundle is bundled again, because index lookups assume that
-    /// a bundle part never becomes a standalone record.
+    /// Bundles the entries of each blob that has several. A single entry that came from a bundle is bundled again, because index lookups
+    /// assume that a bundle part never becomes a standalone record.
     /// </summary>
     private static List<LogEntry> Arrange(List<RecordCopy> copies)
     {

@@ -66,7 +66,7 @@ internal sealed class DiskSet
             _all = [.. _all.Where(other => other.Folder != disk.Folder), disk];
             _inService = [.. _inService, disk];
 
-            // Report a loss, so that the node recovers its missing slivers now instead of at its next retry.
+            // Nothing new was lost. This call only wakes the node, so that it recovers its missing slivers now.
             RecordLoss();
         }
 
@@ -119,8 +119,8 @@ internal sealed class DiskSet
     }
 
     /// <summary>
-    /// Flushes a disk, and makes the disk read-only if the flush fails. The last writable disk is an exception: it stays writable. Its
-    /// flushes then keep failing, which stops the node from confirming blobs.
+    /// Flushes a disk, and makes the disk read-only if the flush fails. The last writable disk is never made read-only. That is safe,
+    /// because the node confirms no blobs while flushes fail.
     /// </summary>
     public async Task FlushAsync(DiskStore disk, CancellationToken cancellationToken)
     {

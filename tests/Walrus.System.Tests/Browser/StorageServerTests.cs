@@ -74,8 +74,8 @@ public sealed class StorageServerTests(Browser browser) : IDisposable
 
     private Task<ServerProcessHandle> StartAsync(bool isNew, params string[] options)
     {
-        // These folders are on the same disk as the data folder. A production server accepts such a folder only if it already has a
-        // "slivers" subfolder.
+        // A production server mistakes an empty folder on its data disk for an unmounted disk. A "slivers" subfolder marks the folder as
+        // intended.
         if (isNew)
             Array.ForEach(Disks, static disk => Directory.CreateDirectory(Path.Combine(disk, "slivers")));
         string[] layout = ["--nodes", "5", "--shards", "50", "--disks", string.Join(',', Disks)];

@@ -1,4 +1,4 @@
-// Verifies a compact blob's content against the row hashes in its metadata. The check needs no erasure coding (compact 1.3 and 1.4).
+// Verifies a compact blob's content against the row hashes in its metadata, without erasure coding (specification: compact 1.3 and 1.4).
 
 import { batches, itemAt } from '../arrays.js';
 import { BcsReader } from '../encoding/bcs-reader.js';
@@ -43,9 +43,8 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
     const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
-    // The Merkle tree is padded with NO_SIBLING, so appending that value to the hashes can leave the root unchanged. A dishonest gateway
-    // could use this, and claim one more shard, to shift the row hashes. For example, columns [A, B, C] and rows [D, E] have the same root
-    // as columns [A, B, C, D] and rows [E, NO_SIBLING]. The second row would then pass as the first.
+    // Reject metadata that ends with NO_SIBLING. That value is the Merkle tree's padding, so appending it can leave the root unchanged. A
+    // dishonest gateway could append it and claim one more shard, so that the second row passes as the first.
     demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
     return { size, symbolSize, rowSize, columnRoots, rowHashes };

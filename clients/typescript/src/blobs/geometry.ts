@@ -23,7 +23,7 @@ export function encodedLength(size: number, shards: number): number {
   return shards * ((primary + secondary) * symbolSize + 64 * shards + 32);
 }
 
-/** The shape of a compact blob (compact 1.1). */
+/** Returns the number of rows in a compact blob, and the sizes of its symbols and rows (specification: compact 1.1). */
 export function compactGeometry(size: number, shards: number) {
   const [, sourceColumns] = sourceSymbols(shards);
   const rows = Math.ceil(Math.max(size, 1) / (MAX_COMPACT_SYMBOL_SIZE * sourceColumns));

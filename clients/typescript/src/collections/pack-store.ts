@@ -13,7 +13,7 @@ const PACKS_AT_ONCE = 3;
 /** The journal's key for the collection that was last published with it. */
 export const LAST_PUBLISHED = 'collection';
 
-/** The key under which the client saves the last collection's encoding. The network may no longer have that collection. */
+/** The key for the last collection's encoding. The client saves the encoding locally, because the collection may expire. */
 export const LAST_ENCODING = 'encoding';
 
 export interface PackOrder extends CallOptions {

@@ -110,7 +110,7 @@ async function resendsLostPack(server: TestServer, encoding: 'full' | 'compact')
 }
 
 async function matchesCommand(server: TestServer, t: TestContext): Promise<void> {
-  // Long paths fill so many pages that they are stored outside the root.
+  // Use many long paths, so that the collection's index is too large for its root blob.
   const many = Array.from({ length: 400 }, (_, index) => [`${`${'n'.repeat(200)}/`.repeat(3)}${index}`, `${index}`] as const);
   const folder = await temporaryFolder(t, { ...Object.fromEntries(many), big: random.bytes(100_000) });
   const state = join(await temporaryFolder(t), 'state');

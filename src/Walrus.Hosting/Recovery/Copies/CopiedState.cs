@@ -21,8 +21,8 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
     private long _considered;
 
     /// <summary>
-    /// Copies the hand-overs and the newest snapshot. Skips anything newer than the recovery copy's last block, because it would not match
-    /// a ledger restored from this copy.
+    /// Adds the committee hand-overs and the newest snapshot to the recovery copy. Anything newer than the copy's last block is skipped,
+    /// because a restore could not use it.
     /// </summary>
     public async Task UpdateAsync(CopyMark mark, CancellationToken cancellationToken)
     {

@@ -36,15 +36,15 @@ internal sealed class CopyComparison(ServerOptions options, List<StoredCopy> cop
     }
 
     /// <summary>
-    /// Throws if the server's ledger is outdated. It is outdated if a recovery copy is ahead of it, or if a replacement ledger has been
-    /// rebuilt from the server's disks.
+    /// Throws if the server's ledger is outdated. That is the case if a recovery copy is newer, or if the operator has since restored
+    /// another data folder from these disks.
     /// </summary>
     /// <param name="restored">The time at which the ledger was restored, if it was.</param>
     /// <param name="isNewRestore">Whether this is the first start since that restore.</param>
     public async Task CheckAsync(ILedgerJournal journal, DateTimeOffset? restored, bool isNewRestore, CancellationToken cancellationToken)
     {
-        // If the ledger is older than a recovery copy, the server needs --ledger-was-restored. The restore command avoids that by
-        // discarding the newer copies. It cannot reach other hosts, so a cluster's first start after a restore needs no flag.
+        // An older ledger is accepted if the operator passes --ledger-was-restored. It is also accepted at a cluster's first start after a
+        // restore. Newer copies are expected then, because the restore command cannot discard them on other hosts.
         bool isDeliberate = options.LedgerWasRestored || (isNewRestore && options.IsCluster);
         foreach (DateTimeOffset takeover in ListTakeovers().Where(takeover => !(restored >= takeover)))
         {

@@ -8,7 +8,7 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Opens, replaces and removes the recovery copy on one disk. A copy that has blocks missing from the ledger is never destroyed.
+/// Opens, replaces and removes the recovery copy on one disk. A copy is never destroyed if it contains blocks that the ledger lacks.
 /// </summary>
 internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, ILogger logger)
 {
@@ -110,8 +110,8 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         if (!original.Bytes.Span.SequenceEqual(last.Bytes.Span))
             return false;
 
-        // The record compared above may only say that the clock was moved, and two different journals can contain the same such record. So
-        // also check that the ledger contains the copy's last block.
+        // One matching record is not enough, because unrelated journals can contain identical clock adjustments. Compare the copy's last
+        // block too.
         return await JournalBlocks.FindLastAsync(copy, cancellationToken) is not { Header: var block }
             || (await JournalBlocks.FindAsync(source.Journal, block.Height, cancellationToken))?.Header == block;
     }

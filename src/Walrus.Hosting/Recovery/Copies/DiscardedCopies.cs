@@ -15,8 +15,7 @@ internal sealed class DiscardedCopies(string data)
     public static string EntryFor(CopyMark mark) => $"copy {mark.Position} {Convert.ToHexStringLower(mark.Head.ComputeHash().ToArray())}";
 
     /// <summary>
-    /// A takeover is a note on a disk that a data folder was rebuilt from it. The note prevents the old ledger from starting, so a restore
-    /// must discard it too.
+    /// Returns the list entry for a takeover. A takeover is a restore from the disks, after which the previous ledger may no longer start.
     /// </summary>
     public static string EntryFor(DateTimeOffset takeover) => $"takeover {takeover.UtcTicks}";
 

@@ -133,8 +133,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     }
 
     /// <summary>
-    /// Returns whether nodes may erase the slivers of a removed blob or a reassigned shard. Nodes normally wait until that change has
-    /// reached the recovery copies, so that a restored ledger does not need erased slivers.
+    /// Returns whether the nodes may erase slivers after a ledger change, such as a blob's deletion. The change should reach the recovery
+    /// copies first. Otherwise a restore would bring back the blob without its data.
     /// </summary>
     private bool Allows(Func<LedgerPlace, bool> hasChange)
     {
@@ -145,7 +145,8 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         if (Array.FindAll(holders, static copy => copy.IsRecent) is [_, ..] recent)
             return recent.All(HasChange);
 
-        // Every copy is lagging. Wait for one of them, but not forever: if the disks are full, the server must erase slivers to free space.
+        // No copy is up to date, perhaps because the disks are full. Blocking erasure would keep them full. So allow it once any copy has
+        // the change, all copies have failed, or a timeout has passed.
         return holders.Any(HasChange)
             || holders.All(static copy => copy.HasFailed)
             || _source.Time.GetElapsedTime(Volatile.Read(ref _recentAt)) > _source.Limits.Alarm;

@@ -11,8 +11,7 @@ namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>The state of a server at one moment, as a crash would have left it.</summary>
 /// <param name="NeededPosition">
-/// A recovery copy counts as up to date once its journal reaches this position. It can be earlier than <c>Place</c>, because a copy does
-/// not need the empty blocks at the journal's end.
+/// The journal position that a recovery copy must reach to be up to date. Empty blocks at the end of the journal are not needed.
 /// </param>
 /// <param name="Timestamp">The time at which the point was taken, on the monotonic clock.</param>
 /// <param name="Names">The log of changes to S3's catalog, or null to leave the catalog in each copy unchanged.</param>
@@ -61,9 +60,8 @@ internal sealed class RecoveryPoints(
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             NamesFailure = $"S3's names cannot be copied. {failure.Message}";
-            // Copying only the ledger is risky: S3 may have deleted blobs that the previously copied catalog still refers to. So first give
-            // the catalog some time to recover. There is no need to wait if the catalog has been unavailable since startup, because then S3
-            // cannot have deleted anything.
+            // S3's catalog cannot be read, so wait a while before copying the ledger without it. The saved catalog might refer to blobs
+            // that S3 has since deleted. There is no such risk if the catalog has been unavailable since startup.
             bool mayDelete = _hadNames || failure is not S3Exception;
             if (mayDelete && _time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
                 return null;
@@ -92,7 +90,7 @@ internal sealed class RecoveryPoints(
         if (from.Position == to.Position)
             return true;
 
-        // Blobs can expire even in an empty block.
+        // A block without transactions still matters if it starts an epoch or lets blobs expire.
         if (from.Epoch != to.Epoch || from.Head.AvailabilityRoot != to.Head.AvailabilityRoot)
             return false;
         return await parts.Journal.ReadAsync(from.Position, cancellationToken)

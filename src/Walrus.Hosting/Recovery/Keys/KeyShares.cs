@@ -102,7 +102,8 @@ internal sealed class KeyShares(
     {
         KeyFiles files = KeyFiles.Read(options.KeysFolder);
 
-        // Keep the files from the existing shares too. If a file was deleted from the keys folder, the shares may hold its only copy.
+        // Include the key files that were saved on the disks earlier. If a file was deleted from the keys folder, this may be its only
+        // copy.
         files.AddOlder(_current?.Files ?? []);
         files.AddOlder(KeyShare.Combine(AllShares.Where(share => share.Generation != _current?.Id)));
         return files;

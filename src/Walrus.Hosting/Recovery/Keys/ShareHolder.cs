@@ -34,8 +34,8 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
         if (isRetry && time.GetElapsedTime(_failedAt) < limits.Retry)
             return;
 
-        // After a failure, also check that the disk is writable. Otherwise a read-only disk would seem to recover on every retry, and new
-        // key shares would be created each time.
+        // After a failure, also check that the disk is writable. Otherwise a read-only disk would rejoin at every retry, and make the
+        // server split its keys again.
         if (await TryAsync(isRetry ? ProbeAsync : ReadIfDueAsync))
             Failure = null;
     }

@@ -21,7 +21,7 @@ internal interface IColumnDecode : IAsyncDisposable
 
     /// <summary>
     /// Rebuilds the wanted columns by decoding the whole blob from verified input and encoding it again. Returns false if the blob is
-    /// inconsistent. The rebuilt columns must then not be stored. This method can be called more than once.
+    /// inconsistent, in which case the columns must not be stored. This method can be called more than once.
     /// </summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
     Task<bool> TryRunAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work);

@@ -41,7 +41,7 @@ internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink
 
     private int WindowLength => _rowsPerWindow * _geometry.RowLength;
 
-    // Always returns false. This class verifies every row that it reads, so it does not support decoding without verification.
+    // Always returns false. This class verifies every row that it reads, so it has no fast path for unverified input.
     public Task<bool> TryDecodeWantedAsync(CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work) =>
         Task.FromResult(false);
 

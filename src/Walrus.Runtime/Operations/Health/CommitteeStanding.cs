@@ -60,7 +60,7 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         };
     }
 
-    /// <summary>Whether a node is excluded from committee selection regardless of its stake, until it rejoins.</summary>
+    /// <summary>Returns whether a node is barred from committee selection until it rejoins. More stake does not help.</summary>
     public static bool IsShutOut(LedgerMachine machine, ObjectId node) =>
         machine.IsActive(Feature.OpenNetwork) ? machine.IsAbsent(node) : IsExpelled(machine, node);
 
@@ -74,7 +74,7 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
         _ => throw new ArgumentOutOfRangeException(nameof(exclusion)),
     };
 
-    /// <summary>Returns the text to print after the node's name, or null if the node stays in the committee or joins it.</summary>
+    /// <summary>Returns the warning to print after the node's name, or null if there is nothing to report.</summary>
     public string? Describe() => this switch
     {
         { IsKept: true } => "keeps its shards, but is not paid until it works and holds their data.",

@@ -13,7 +13,9 @@ namespace Walrus.Grains.Health;
 /// <param name="Layout">The disks of the nodes.</param>
 internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompactBlobs, DiskLayout Layout)
 {
-    /// <summary>The kind of blobs that nodes have found to be unreadable. Shard counts alone cannot reveal unreadable blobs.</summary>
+    /// <summary>
+    /// Whether the nodes have found unreadable blobs, and in which encoding. This can happen even when enough shards are online.
+    /// </summary>
     public UnreadableKind Unreadable { get; init; }
 
     /// <summary>The number of shards that are reachable and hold their data.</summary>
@@ -39,7 +41,7 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     /// </summary>
     public bool IsExhausted => IsBroken || IsUsedUp(GroupByDisk(Layout.Devices)) || IsUsedUp(GroupByDisk([]));
 
-    /// <summary>Whether the margin is exhausted, or fewer than a quorum of shards hold their data.</summary>
+    /// <summary>Whether failures have used up all redundancy, or fewer than a quorum of shards hold their data.</summary>
     public bool IsLow => IsExhausted || Held < ShardWeights.MinCorrect(Shards);
 
     public int CountShards(Func<MemberState, bool> counts) => Members.Where(counts).Sum(static member => member.Shards);
@@ -73,8 +75,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     }
 
     /// <summary>
-    /// Returns true if the failure of one more group of nodes could make blobs unreadable. Pending repairs are ignored, because they would
-    /// cause false alarms. Under load, it is normal for a blob to be briefly missing from many nodes.
+    /// Returns true if the failure of one more group of nodes could make blobs unreadable. A node with a backlog of routine repairs counts
+    /// as intact, because such backlogs are normal under load.
     /// </summary>
     private bool IsUsedUp(List<HashSet<string>> groups) =>
         Count(groups, ToRead, member => Layout.Rebuilding.Contains(member.Name) ? 0 : member.Held) <= 0
@@ -82,7 +84,7 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
 
     private ToleranceBody Tolerate(List<HashSet<string>> groups)
     {
-        // Storing a blob requires a quorum of nodes that vote and a quorum that accept slivers. A recovering node counts toward both.
+        // An upload needs two quorums: one to order the ledger's blocks, and one to accept slivers. A recovering node can do both.
         int quorum = ShardWeights.MinCorrect(Shards);
         int writes = Math.Min(CountOf(quorum, static member => member.Votes), CountOf(quorum, static member => member.AcceptsUploads));
         int reads = CountReads(HasCompactBlobs);
@@ -90,8 +92,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         if (Unreadable == UnreadableKind.None)
             return new ToleranceBody(writes, reads, fullReads);
 
-        // Nodes list only a few of their unreadable blobs, so the list does not prove that only compact blobs are affected. Blobs with the
-        // full encoding must also have redundancy left to count as intact.
+        // Nodes report only a sample of their unreadable blobs. Even if all of those are compact, blobs with the full encoding may be
+        // affected. So call them intact only if they still have redundancy.
         bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
         return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
 
@@ -128,8 +130,8 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     }
 
     /// <summary>
-    /// Returns how many groups can fail, largest first, while the needed number of shards remains. A node that is in two groups is counted
-    /// twice.
+    /// Returns how many groups of nodes can fail before fewer than <c>needed</c> shards remain. It assumes the worst case: the largest
+    /// groups fail first, and a node in two groups counts twice.
     /// </summary>
     private int Count(List<HashSet<string>> groups, int needed, Func<MemberState, int> weigh)
     {

@@ -9,8 +9,8 @@ internal sealed record Demand(long Bytes, long DiskBytes, StorePlan Plan)
 }
 
 /// <summary>
-/// The additional space that a write needs, in encoded bytes. If <c>IsOnDisks</c> is true, the write needs more disk space. Otherwise it
-/// needs more network capacity.
+/// The additional space that a write needs, in encoded bytes. <c>IsOnDisks</c> is true if physical disk space is short, and false if the
+/// ledger has too little storage left to sell.
 /// </summary>
 internal sealed record Shortage(long Bytes, bool IsOnDisks)
 {

@@ -26,7 +26,7 @@ internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
             _ => 1.0 / 16,
         };
 
-        // An urgent write can fall back to the full encoding, which still works when a few nodes are full.
+        // A write that cannot wait can fall back to the full encoding, which works even if a few nodes are out of space.
         return plan.CanWait
             ? meter.MeasureRoom(BlobSizes.TypeOf(plan.Encoding), margin) - CountRecentBytes()
             : meter.MeasureRoom(EncodingType.RS2, margin);

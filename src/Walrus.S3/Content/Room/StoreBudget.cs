@@ -20,9 +20,9 @@ internal sealed class StoreBudget(
     public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
 
     // Fractions of the network's capacity:
-    // - MaxReserveShare is the upper limit of the reserve.
-    // - UploadShare must stay free for uploads if moving files increases the used space, for example because a hold keeps the old blobs.
-    // - PlentifulShare must be free for IsPlentiful to be true.
+    // - MaxReserveShare is the upper limit of the maintenance reserve.
+    // - UploadShare is kept free for uploads when maintenance increases the used space.
+    // - PlentifulShare is the free space above which there is no need to economize.
     private const double MaxReserveShare = 0.1, UploadShare = 0.03, PlentifulShare = 0.2;
 
     // The approximate size of a small file's rows, in the database and in a snapshot.
@@ -47,8 +47,8 @@ internal sealed class StoreBudget(
     public Shortage? Refusal => _refused is { } demand ? FindShortage(demand) : null;
 
     /// <summary>
-    /// If too little of the reserve is left, returns the space that must be freed before uploads can resume. Otherwise returns null. The
-    /// reserve can be missing because older releases let uploads fill the whole server.
+    /// The space that must be freed to restore the maintenance reserve, or null if enough of the reserve is left. Older releases kept no
+    /// reserve, so an upgraded server may lack it.
     /// </summary>
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
@@ -59,28 +59,28 @@ internal sealed class StoreBudget(
     public bool AreDisksFull => RoomOnDisks < (_refused?.DiskBytes ?? 1);
 
     /// <summary>
-    /// Whether there is enough space to rewrite the blobs that a backup holds. Such a rewrite needs extra space, because the old blobs
-    /// cannot be deleted until the hold ends.
+    /// Whether there is enough space to rewrite blobs that are under a backup hold. Both the old and the new blob take space until the hold
+    /// ends.
     /// </summary>
     public bool IsPlentiful =>
         Fits(new Demand(Share(PlentifulShare), (long)(PlentifulShare * _backlog.Usage.Units * BlobSizes.UnitBytes), Uploading));
 
     /// <summary>
-    /// Whether space is so short that the database's small files must be packed before the next snapshot. A file that is packed later is
-    /// stored twice: once in the snapshot, and once in its blob.
+    /// Whether small files must be moved from the database into blobs before the next snapshot. The snapshot would otherwise include them,
+    /// and there is no space to store them twice.
     /// </summary>
     public bool MustPack => _backlog.Usage.PendingFiles > 0 && !HasRoomToWait(setup.Settings.InlineBytes);
 
     /// <summary>
-    /// Whether the unpacked small files need more than half of the reserve. A snapshot copies these files, so it is better to pack them
-    /// first.
+    /// Whether the small files in the database need more than half of the maintenance reserve. If so, they should be packed into blobs
+    /// before the next snapshot, which would otherwise copy them.
     /// </summary>
     public bool HasManyWaitingFiles => RoomForWaitingFiles > Reserve / 2;
 
     public bool CanSave => account.HasSpaceFor(RoomForNextSnapshot);
 
     /// <summary>
-    /// Whether uploads need a snapshot to be taken first. Space is reserved for saving the catalog's changes, and they have outgrown it.
+    /// Whether reclaiming space must include a snapshot, because the catalog's unsaved changes have outgrown the space reserved for them.
     /// </summary>
     public bool MustSave => RoomForEntries(_backlog.UnsavedEntries) > RoomForChanges;
 
@@ -98,11 +98,12 @@ internal sealed class StoreBudget(
     private long RoomForBacklog => _backlog.PackingBytes + Math.Min(RoomForWaitingFiles, Reserve)
         + Math.Max(RoomForEntries(_backlog.UnsavedEntries) - RoomForChanges, 0);
 
-    // This includes RoomForChanges, because a rewrite may change more rows before the snapshot is taken.
+    // Add RoomForChanges, because maintenance may keep changing the catalog until the snapshot is taken.
     private long RoomForNextSnapshot => sizes.SnapshotRoom + RoomForWaitingFiles
         + Math.Min(RoomForEntries(_backlog.UnsavedEntries) + RoomForChanges, RoomForEntries(_backlog.Entries));
 
-    // The cost of one rewrite and one snapshot. A rewrite is never larger than all the stored data.
+    // The funds reserved for maintenance: enough for one snapshot and for rewriting one blob. A nearly empty server needs less, because it
+    // has less to rewrite.
     private ulong CostOfReserve => account.CostOfStoring(Math.Min(Reserve / BlobSizes.UnitBytes, _backlog.Usage.Units) + sizes.UnitsFor(0));
 
     public async Task<BucketUsage> MeasureAsync()
@@ -130,8 +131,8 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>
-    /// Returns the maximum total size of the files in one blob. The size is limited so that the blob can later be rewritten within
-    /// <c>Reserve</c>, the space that uploads must leave free.
+    /// Returns the maximum total size of the files in one blob. A copy of the blob must fit in the maintenance reserve, so that the blob
+    /// can be rewritten later.
     /// </summary>
     public long PackBytes(BucketEncoding encoding)
     {
@@ -160,8 +161,8 @@ internal sealed class StoreBudget(
         long needed = demand.Bytes + RoomToLeave(demand.Plan);
         if (!account.HasSpaceFor(needed))
         {
-            // Renewals can overfill the network. UnsoldBytes stops at zero, so the subtraction does not see the excess and may find nothing
-            // missing. In that case, report all the needed bytes as missing.
+            // If renewals have overfilled the network, UnsoldBytes is zero and hides the excess. The shortage may then appear to be zero,
+            // so fall back to the size of the whole request.
             long missing = needed - account.UnsoldBytes - account.SpareBytes;
             return new Shortage(missing > 0 ? missing : needed, IsOnDisks: false);
         }
@@ -170,7 +171,10 @@ internal sealed class StoreBudget(
         return demand.DiskBytes > 0 && missingOnDisks > 0 ? new Shortage((long)Math.Ceiling(missingOnDisks), IsOnDisks: true) : null;
     }
 
-    /// <summary>Whether little space would be left for uploads, even after freeing the given number of bytes.</summary>
+    /// <summary>
+    /// Returns whether space would still be low after the given number of bytes is freed. Space is low if uploads have less than
+    /// <c>UploadShare</c> of the capacity left, if the disks are nearly full, or if the last refused upload does not fit.
+    /// </summary>
     public bool IsShort(long freeing = 0) =>
         !Fits(new Demand(Math.Max(Share(UploadShare), _refused?.Bytes ?? 0) - freeing, (_refused?.DiskBytes ?? 1) - freeing, Uploading));
 
@@ -348,7 +352,7 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>
-    /// An upload in progress. <c>IsInline</c> indicates that its bytes may be stored in the database until they are packed.
+    /// An upload in progress. <c>IsInline</c> is true if the upload is allowed to store its bytes in the database for now.
     /// </summary>
     internal sealed record Admission(StoreBudget Budget, long InlineBytes, bool IsInline, long Units) : IDisposable
     {

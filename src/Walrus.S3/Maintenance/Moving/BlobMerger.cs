@@ -57,8 +57,8 @@ internal sealed class BlobMerger(
     }
 
     /// <summary>
-    /// Merges small blobs before an upload if there would be too little space to merge them afterwards. Only a very small network needs
-    /// this, because its spare space (<c>StoreBudget.Reserve</c>) is too small for a merge.
+    /// Merges small blobs before an upload, while there is still space to do so. Only very small networks need this, because their
+    /// maintenance reserve cannot hold a merge.
     /// </summary>
     public async Task MergeBeforeAsync(Demand upload, CancellationToken cancellationToken)
     {

@@ -85,13 +85,12 @@ internal sealed class BlobRewriter(
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
             return onlyHolds;
 
-        // The message asks for enough space to hold the largest blob and a full snapshot, because a snapshot may be taken before the blob
-        // is rewritten.
+        // Tell the operator how much space to add: enough to rewrite the largest blob and to take a full snapshot.
         SparseBlob largest = blobs.MaxBy(blob => DemandOf([blob]).Bytes)!;
         if (!budget.Fits(DemandOf([smallest])) && budget.FindShortage(DemandOf([largest]).Plus(budget.FullSnapshot)) is { } shortage)
         {
-            // Deleting consecutive uploads empties a run of blobs, but the first and the last blob may still hold other objects. Add the
-            // size of two blobs to make up for them.
+            // Deleting a series of uploads may leave its first and last blob partly in use. So add two blobs to the amount that the
+            // operator must delete.
             string size = HumanText.Size(sizes.ContentBytes(shortage.Bytes, largest.Encoding) + 2 * largest.Live);
             return $"Deleted objects share blobs with others, and freeing them needs {shortage} over all nodes. Add that much, or delete "
                 + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();

@@ -58,8 +58,8 @@ internal sealed class BucketConverter(
 
         bool isHeld = await catalog.QueryAsync(db => db.IsAnyHeldAsync([.. blobs.Select(static blob => blob.Id)]));
 
-        // Disk usage grows if the files get the full encoding, or if a backup hold keeps their old blobs. Such a conversion must leave room
-        // for uploads. Any other conversion saves space, so it may use the reserve.
+        // A conversion increases the used space if it targets the full encoding, or if a backup still needs the old blobs. It must then
+        // leave room for uploads. Other conversions may use the maintenance reserve.
         plan = plan with { Grows = isHeld || wanted == BucketEncoding.Full };
         string remedy = isHeld ? "Release the hold of a backup, which keeps the old blobs" : "Delete objects";
         return budget.FindShortage(budget.DemandOfFiles(blobs[0].Live, plan)) is { } shortage

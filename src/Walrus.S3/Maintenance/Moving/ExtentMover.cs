@@ -19,8 +19,7 @@ internal sealed class ExtentMover(
     // Uploads wait for at most this many rows.
     private const int FilesPerWrite = 250;
 
-    // A quilt pads each file to fill whole columns of the encoding. A pack is a blob that concatenates files without padding, so packs are
-    // preferred if space is short.
+    // If space is short, prefer packs to quilts. Both combine small files in one blob, but a quilt pads each file.
     private bool AvoidsQuilts => catalog.IsUpgraded && !budget.IsPlentiful;
 
     /// <summary>
@@ -100,13 +99,13 @@ internal sealed class ExtentMover(
         return moved;
     }
 
-    /// <summary>Chooses the encoding and the blob format for moving one bucket's files.</summary>
+    /// <summary>Chooses the encoding for one bucket's moved files, and whether to store them in a quilt or a pack.</summary>
     private StorePlan Complete(StorePlan plan, IGrouping<long, Extent> files, BucketEncodings encodings, int merges)
     {
         bool isMerge = plan.Purpose == StorePurpose.Merge;
         BucketEncoding encoding = isMerge || plan.Purpose == StorePurpose.Rewrite ? plan.Encoding : ChooseEncoding(encodings, files.Key);
 
-        // If any of the files comes from a pack, write a pack again, because there may be more files than a quilt can hold.
+        // A quilt holds only a limited number of files. Files from a pack may exceed that limit, so they go into a pack again.
         bool wasPack = files.Any(static file => file.Location!.Offset is not null);
         return new StorePlan(plan.Purpose, encoding)
         {

@@ -6,8 +6,8 @@ using Walrus.S3.Maintenance.Snapshots;
 namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>
-/// Stores the blobs that maintenance creates when it repacks files. If the network is full, this class deletes old blobs whose files were
-/// repacked earlier. That may require a new snapshot, because the last one can still refer to those blobs.
+/// Stores the blobs that maintenance creates when it repacks files. If the network is full, it makes room by deleting emptied blobs. If the
+/// last catalog snapshot still points to those blobs, it takes a new snapshot first.
 /// </summary>
 internal sealed class MoveWriter(
     BlobNetwork network, StoreBudget budget, CompactStores compact, CatalogDatabase catalog, CatalogSnapshots snapshots, CatalogFence fence,

@@ -21,8 +21,8 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
     private sealed record Approval(long Failures, ObjectId? Newest);
 
     /// <summary>
-    /// Throws if this database did not take the newest snapshot, such as an empty database on a new disk or a second one with the same key.
-    /// Otherwise clients would see their objects as deleted, and maintenance would delete the blobs.
+    /// Throws if the network's newest snapshot came from a different database. For example, this database may be empty because its disk was
+    /// replaced. Using it would hide the users' objects, and maintenance would delete their blobs.
     /// </summary>
     public async ValueTask RequireCurrentAsync(CancellationToken cancellationToken)
     {
@@ -32,8 +32,8 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
     }
 
     /// <summary>
-    /// Checks that the database is current. The caller must read the ledger first, because the database counts a snapshot before it is
-    /// stored.
+    /// Checks that the database is current. Read <c>newest</c> from the ledger before reading the database. In the opposite order, a
+    /// concurrent snapshot would make the database look outdated.
     /// </summary>
     public async Task<SnapshotState> CheckAsync(SnapshotLink? newest)
     {
@@ -63,8 +63,8 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
         if (newest.Label.Token is not { } token || token == state.Token)
             return true;
 
-        // If this replica does not have the database's last snapshot, that snapshot is newer than all that the replica knows. Either the
-        // replica is behind or the ledger was restored.
+        // If the ledger does not list the database's last snapshot, the database is newer and counts as current. This happens when the
+        // local replica lags, or after a ledger restore.
         return state.Head is not null && (index.Find(state.Head) is not { } head || head.Rank.CompareTo(newest.Rank) >= 0);
     }
 }

@@ -21,14 +21,13 @@ internal sealed class CatalogSnapshots(
     CompactStores compact, HoldRecovery holds, SpareSpace spare, ChangeGate changes, SnapshotRetention retention)
     : BlobWriter(network, budget, compact)
 {
-    // At this number, even large increments are merged into one, because each is a blob that must be paid for.
+    // The maximum number of incremental snapshots before they are merged into one. Each is a blob that must be paid for.
     private const int MaxIncrements = 96;
 
-    // This message does not say how much space is missing. /health already reports how much space an upload needs, and that figure includes
-    // the space for a snapshot.
+    // This message gives no size, because /health already reports how much space to add.
     private const string NoRoom = "A snapshot of the S3 database does not fit.";
 
-    // Half the grace period, so that a snapshot records a blob's release before the blob is due to be deleted.
+    // An unused blob can be deleted only after the next snapshot. Use half the grace period, so that snapshots do not delay deletions.
     private static readonly TimeSpan Period = BlobNetwork.GracePeriod / 2;
 
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
@@ -37,7 +36,7 @@ internal sealed class CatalogSnapshots(
     private Misfit? _misfit;
     private long _smallestChain;
 
-    /// <summary>The kinds of snapshot that may be taken, in descending order of the space that they need.</summary>
+    /// <summary>Restricts what the next snapshot contains. Later values need less space.</summary>
     private enum Scope { Full, Any, Incremental, OnlyNewChanges }
 
     /// <summary>
@@ -45,7 +44,10 @@ internal sealed class CatalogSnapshots(
     /// </summary>
     private sealed record Misfit(ObjectId? Head, long LastChange, Demand Demand);
 
-    /// <summary>Takes the first snapshot before the first upload, so that two new databases cannot both accept objects.</summary>
+    /// <summary>
+    /// Claims the S3 account for this database by taking the first snapshot. Any other database that uses the same account then sees the
+    /// snapshot and refuses to work. Call this before accepting an upload.
+    /// </summary>
     public async ValueTask RequireClaimAsync(CancellationToken cancellationToken)
     {
         if (await index.FindNewestAsync(cancellationToken) is not null)
@@ -81,8 +83,8 @@ internal sealed class CatalogSnapshots(
         if (!await TakeIfAsync(IsOversized, Scope.Full, cancellationToken))
             return false;
 
-        // If little space was freed, remember the new snapshot's size. The chain must then grow well beyond that size before it is replaced
-        // again.
+        // If replacing the chain with a full snapshot saved little space, remember the new size. The next replacement waits until the chain
+        // is much larger.
         long after = SizeOfChain(await catalog.QueryAsync(SnapshotState.ReadAsync));
         _smallestChain = before > WithMargin(after) ? 0 : after;
         return true;
@@ -106,8 +108,7 @@ internal sealed class CatalogSnapshots(
     /// <summary>Deletes some blobs that neither an object nor the last snapshot needs. Returns whether it freed any space.</summary>
     public async Task<bool> DeleteUnneededAsync(CancellationToken cancellationToken)
     {
-        // TidyAsync can make space available too. Uploads see only the first page of the account's list of reservations. Tidying shortens
-        // that list, so more of the reserved space is on the first page.
+        // Merging the account's storage reservations also makes room, because an upload looks at only a limited number of them.
         if (await deleter.DeleteReleasedAsync(cancellationToken) > 0 || await spare.TidyAsync(cancellationToken) > 0)
             return true;
 
@@ -213,8 +214,8 @@ internal sealed class CatalogSnapshots(
     }
 
     /// <summary>
-    /// Copies the increments into the next snapshot if they are small or many, so that it replaces them in the chain. Returns the head up
-    /// to which they were copied, or null.
+    /// Merges the earlier incremental snapshots into the new one, if they are too small or too numerous. Returns the id of the last merged
+    /// snapshot, or null if nothing was merged.
     /// </summary>
     private async Task<ObjectId?> CopyIncrementsAsync(FileStream file, Scope scope, CancellationToken cancellationToken)
     {
@@ -232,7 +233,8 @@ internal sealed class CatalogSnapshots(
         }
         catch (Exception busy) when (busy is MemoryBudgetException or ReadsPausedException)
         {
-            // Downloads and challenges must not prevent a snapshot. A later one copies the increments.
+            // The earlier increments cannot be read now, for example during a storage challenge. Take this snapshot anyway, and merge them
+            // next time.
             return null;
         }
     }
@@ -290,7 +292,7 @@ internal sealed class CatalogSnapshots(
                 (Placement part, label) = await StorePartAsync(file, label, cancellationToken);
                 parts.Add(part);
 
-                // Another database may have taken a snapshot during the upload.
+                // Check again, because a misconfigured server with the same account may have taken a snapshot during the upload.
                 await account.CatchUpAsync(cancellationToken);
                 await fence.RequireCurrentAsync(cancellationToken);
                 if (label.IsLast)

@@ -25,8 +25,8 @@ internal sealed partial class ErasedSnapshots(
     private volatile bool _hasUnrecordedRestore = setup.LedgerWasRestored;
 
     /// <summary>
-    /// Asks the nodes for every snapshot. If they lack the current one, takes a new one. If they lack older ones, has the next sweep remove
-    /// those blobs from the ledger. Returns the number of blobs to remove.
+    /// Checks that the nodes still have the snapshots. A missing current snapshot is replaced, and missing older snapshots are marked for
+    /// deletion. Returns the number of blobs marked.
     /// </summary>
     public async Task<int> CheckIfDueAsync(CancellationToken cancellationToken)
     {
@@ -40,7 +40,7 @@ internal sealed partial class ErasedSnapshots(
         return discarded;
     }
 
-    /// <summary>After a start with <c>--ledger-was-restored</c>, records in the database that the check is due.</summary>
+    /// <summary>Schedules a check of the snapshots if the server was started with <c>--ledger-was-restored</c>.</summary>
     public async Task RecordLedgerRestoreAsync(CancellationToken cancellationToken)
     {
         if (!_hasUnrecordedRestore)
@@ -51,7 +51,8 @@ internal sealed partial class ErasedSnapshots(
 
     private async Task<int> CheckIfRestoredAsync(CancellationToken cancellationToken)
     {
-        // A restore removes the saved outcome. Without a restore, a missing snapshot means that the disks are wrong or failing.
+        // Run the check only after a restore, which clears the saved outcome. At other times, missing snapshots suggest a temporary disk
+        // problem, so they must stay on the ledger.
         (Outcome? saved, long stamp) = await progress.ReadAsync<Outcome>(ProgressTable.SnapshotCheck);
         if (saved is not null)
             return 0;
@@ -96,8 +97,8 @@ internal sealed partial class ErasedSnapshots(
     }
 
     /// <summary>
-    /// Checks a sample of the blobs that were stored before the missing snapshots. If the nodes lack those too, the wrong disks may be
-    /// mounted, and the snapshots may still exist on the right ones.
+    /// Checks a sample of blobs that are older than the missing snapshots. If the sample is missing too, the operator may have mounted the
+    /// wrong disks, so nothing should be deleted.
     /// </summary>
     private async Task<bool> AreEarlierBlobsIntactAsync(
         List<SnapshotLink> missing, SliverCensus census, CancellationToken cancellationToken)
@@ -117,7 +118,8 @@ internal sealed partial class ErasedSnapshots(
     {
         ulong end = replica.Read(machine => missing.Max(blob => machine.FindBlob(blob)?.CertifiedPosition)) ?? 0;
 
-        // The ledger lists blobs only from old to new, so widen the range until it has enough of them.
+        // We need the last few blobs before the end position, but the ledger can only list forward. Double the range until it contains
+        // enough blobs.
         ulong width = Math.Min(1, end);
         while (width < end && !ListFrom(end - width).Skip(SampleSize - 1).Any())
             width = Math.Min(2 * width, end);
@@ -166,6 +168,8 @@ internal sealed partial class ErasedSnapshots(
 
     private sealed record Outcome(bool IsFinal, int Discarded = 0);
 
-    /// <summary>The result of asking the nodes about some blobs. It is certain if every blob is either intact or missing.</summary>
+    /// <summary>
+    /// The result of asking the nodes about some blobs. <c>IsCertain</c> is false if the state of any blob is still unknown.
+    /// </summary>
     private sealed record Findings(List<SnapshotLink> Missing, bool IsCertain);
 }

@@ -10,8 +10,8 @@ internal sealed class SnapshotRestore(
     CatalogSnapshots snapshots)
 {
     /// <summary>
-    /// The number of row ids to skip after loading a snapshot. A version in compliance mode can be recovered later with its original id,
-    /// even if it was written after the snapshot. The gap keeps new rows from taking that id.
+    /// The number of row ids to skip after loading a snapshot. Versions in compliance mode can be recovered later, even if they are newer
+    /// than the snapshot. They keep their original ids, so new rows must not use those ids.
     /// </summary>
     public const long IdsSinceSnapshot = 1L << 32;
 
@@ -50,8 +50,8 @@ internal sealed class SnapshotRestore(
     }
 
     /// <summary>
-    /// Replaces an outdated database with the newest snapshot, in one transaction. A restored ledger may list snapshots that were deleted
-    /// after its backup. Those are skipped only on request, because an outage of the nodes looks the same.
+    /// Replaces an outdated database with the newest snapshot, in one transaction. If that snapshot is unreadable, <c>skipsUnreadable</c>
+    /// allows an older one. This is not the default, because the nodes may only be offline.
     /// </summary>
     public async Task RestoreAsync(bool skipsUnreadable, CancellationToken cancellationToken)
     {

@@ -7,14 +7,14 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Maintenance.Snapshots;
 
 /// <summary>
-/// Limits the space of superseded snapshots, which are needed only if the database is lost and the ledger is restored from a backup. When
-/// there are too many, it keeps the first in each interval, and doubles the interval until they fit.
+/// Decides which old snapshots to keep. They are needed only if the database is lost and the ledger is restored from a backup. If they take
+/// too much space, they are thinned out evenly over time.
 /// </summary>
 internal sealed class SnapshotRetention(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex index, CatalogFence fence, NetworkClock clock)
 {
     /// <summary>
-    /// How long superseded snapshots are kept. A ledger that is restored from a backup knows only the snapshots from that time.
+    /// How long superseded snapshots are kept. A ledger that is restored from a backup knows only the snapshots taken before that backup.
     /// </summary>
     public static readonly TimeSpan Period = TimeSpan.FromDays(14);
 
@@ -23,8 +23,7 @@ internal sealed class SnapshotRetention(
     private static readonly TimeSpan MinInterval = TimeSpan.FromMinutes(15);
 
     /// <summary>
-    /// Keeps the blobs of the snapshots that were the newest within this time, as far as their share of the space allows, and releases the
-    /// others.
+    /// Releases the snapshots that were superseded more than <c>retention</c> ago. Releases more if the rest take too much space.
     /// </summary>
     public async Task KeepAsync(TimeSpan retention, CancellationToken cancellationToken)
     {
@@ -37,18 +36,20 @@ internal sealed class SnapshotRetention(
         long stored = await catalog.QueryAsync(UsageTable.CountUnitsAsync) * BlobSizes.UnitBytes;
         long budget = Math.Min(Math.Max(stored / 20, MinBudget), account.Capacity / 20);
 
-        // The next incremental snapshot builds on the recorded head, which may not be the newest snapshot after a crash.
+        // Always keep state.Head, because the next incremental snapshot builds on it. After a crash, it can differ from the newest
+        // snapshot.
         List<SnapshotLink> links = Choose(required: [heads.LastOrDefault(), index.Find(state.Head)], heads[first..], budget);
         Placement[] needed = [.. links.Select(static link => BlobNetwork.Place(link.Blob, (long)link.Blob.Size))];
         seen.AddRange(needed.Select(static blob => blob.Location.Object));
 
-        // A snapshot that was superseded before any sweep saw it would otherwise keep its space for the grace period.
+        // Strays are superseded snapshots that are on the ledger but not yet in the catalog. If retention is zero, they are released
+        // immediately too.
         IEnumerable<Placement> strays = index.ListBlobs(heads).ExceptBy(seen, static link => link.Blob.Id)
             .Select(static link => BlobNetwork.Place(link.Blob, bytes: 0));
         await catalog.WriteAsync(
             async db =>
             {
-                // A concurrent call may have kept a newer snapshot, which this one must not release.
+                // Stop if a concurrent call has recorded a newer snapshot. Continuing would release it by mistake.
                 if ((await db.ListLiveSnapshotBlobsAsync()).Except(seen).Any())
                     return;
 
@@ -59,7 +60,10 @@ internal sealed class SnapshotRetention(
             cancellationToken);
     }
 
-    /// <summary>Returns the blobs of the required snapshots, and of as many others as fit. Those must be sorted from old to new.</summary>
+    /// <summary>
+    /// Returns the blobs of the required snapshots, plus optional snapshots up to the budget. <c>optional</c> must be sorted from old to
+    /// new.
+    /// </summary>
     private List<SnapshotLink> Choose(SnapshotLink?[] required, List<SnapshotLink> optional, long budget)
     {
         List<SnapshotLink> minimum = index.ListBlobs(required);

@@ -84,8 +84,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     }
 
     /// <summary>
-    /// Throws if the request gives a new bucket a setting that the access key's policy explicitly denies. No Allow statement is needed for
-    /// these settings.
+    /// Throws if the access key's policy explicitly denies setting a new bucket's tags or ownership. A policy that does not mention them
+    /// allows both.
     /// </summary>
     public static void RefuseDeniedSettings(S3Request request, Bucket created)
     {
@@ -262,7 +262,8 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
         await PayAsync(request, read);
         Permit.Require(read, implied: [], optional: []);
 
-        // If the key's policy denies reading the source's tags, the copy fails instead of silently losing the tags.
+        // Tags that the caller cannot read are normally left out of the copy. A denial in the access key's own policy must fail the copy
+        // instead, so that policy is checked separately.
         AccessRequest tagRead = read.For(S3Action.GetObjectTagging);
         Tag[]? tags = AccessRules.Allows(tagRead with { Caller = tagRead.Caller.WithoutPolicy() }) ? found?.Summary.Attributes.Tags : null;
         if (tags is not null && kind == RequestKind.Copy && !request.Replaces(S3Request.TaggingDirective))

@@ -144,8 +144,8 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         if ((opens || reconfigures) && request.Found.Bucket is not null && !request.Permit.Allows(S3Action.PutBucketAcl))
             throw S3Exception.AccessDenied($"The key {request.Caller.Key!.AccessKey} may not reconfigure the bucket '{existing.Name}'.");
 
-        // CreateBucket without an ACL means "private", so it fails if the existing bucket is public. Make an exception for keys that are
-        // limited to certain buckets. They cannot create buckets, so they are only checking that the bucket exists.
+        // Reject a request for a private bucket if the existing one is public. A request without an ACL counts as private, unless its key
+        // is limited to certain buckets. Such a key cannot create buckets, so it is only checking that the bucket exists.
         bool asksForPrivate = !asks.IsOpen && (request.Caller.Key!.Bucket is null || request.Header(AclDocument.CannedHeader) is not null);
         if (opens || reconfigures || (asksForPrivate && has.IsOpen))
         {

@@ -30,8 +30,8 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
     }
 
     /// <summary>
-    /// Creates an access key from the properties in the request body. This operation uses PUT because earlier releases would accept a POST
-    /// but ignore its body.
+    /// Creates an access key from the properties in the request body. This operation uses PUT so that older servers reject it. They would
+    /// accept a POST and ignore the properties.
     /// </summary>
     public Task PutAsync(S3Request request)
     {

@@ -73,8 +73,8 @@ public sealed partial class PublishTests
         JsonElement first = await PublishAsync("--encoding", encoding, "--epochs", "9");
         await LoseAsync((await ListBlobsAsync(first))[..1], nodes);
 
-        // Use 8 epochs instead of 9, or the gateway would treat this upload as a retry and answer from its cache. Users who lose blobs by
-        // restoring a backup do not need this trick, because the restored server starts with an empty cache.
+        // Change the number of epochs, or the gateway would treat this upload as a retry and answer from its cache. After a real restore,
+        // that cache would be empty.
         JsonElement second = await PublishAsync("--epochs", "8");
 
         Assert.Equal((5000, 0), (Number(second, "uploadedBytes"), Number(second, "cost")));

@@ -55,7 +55,7 @@ public sealed class CompactHealingTests : IAsyncLifetime
 
         Assert.Equal(_compact.Count, Recovery.Decodes);
 
-        // Healing takes the fast path, which does not check the encoding of the whole blob.
+        // No verdict is recorded, because healing took the fast path and did not re-encode the whole blob.
         Assert.All(_compact, blob => Assert.Null(Recovery.FindVerdict(blob.Id)));
         IEnumerable<BlobId> writes =
             from call in StoreOf(0).Calls where call.Method == nameof(ISliverStore.PutMetadataAsync) select call.Blob;

@@ -7,7 +7,7 @@ namespace Walrus.S3.Tests.Content;
 /// <summary>Tests networks with little capacity and accounts with low balances.</summary>
 public sealed class CapacityTests(Networks networks)
 {
-    // With this node capacity, the network holds about 1.7 MB. A 300 KB file takes 1.2 MB of that once it is encoded.
+    // The nodes share this capacity, and about 1.7 MB of it is usable. A 300 KB file takes 1.2 MB once it is encoded.
     private const long NodeCapacity = 2_000_000;
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]

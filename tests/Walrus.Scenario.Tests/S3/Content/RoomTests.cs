@@ -12,7 +12,8 @@ namespace Walrus.S3.Tests.Content;
 /// </summary>
 public sealed class RoomTests(Networks networks)
 {
-    // The four nodes share NodeCapacity, so each has 3 MB. A node holds up to three of the ten shards, so the network holds 10 MB.
+    // The usable capacity is 10 MB. Each of the four nodes gets 3 MB and holds up to three shards, which limits each of the ten shards to 1
+    // MB.
     private const long NodeCapacity = 12_000_000, Reserve = 1_000_000;
     private const int FileBytes = 20_000;
 

@@ -14,8 +14,7 @@ public sealed class BlobDeleterTests(Networks networks)
         TestBucket bucket = await TestBucket.CreateAsync(network);
         await bucket.PutSizesAsync(100_000);
 
-        // Simulate locking a version and then restoring the ledger from an earlier backup. The catalog is left with a blob object id that
-        // the ledger does not know.
+        // Simulate a ledger that was restored to a time before the version was locked. The ledger then does not know the blob's object id.
         await ChangeRowsAsync(bucket, "UPDATE blob SET object_id = blob_id, locked_epoch = 10 WHERE bucket <> 0");
         await bucket.WaitAsync(minutes: 10);
         await ChangeRowsAsync(bucket, "UPDATE blob SET bucket = (SELECT id FROM bucket) WHERE size = 0");
@@ -72,7 +71,7 @@ public sealed class BlobDeleterTests(Networks networks)
     private static Task ChangeRowsAsync(TestBucket bucket, string update) =>
         bucket.Service<CatalogDatabase>().WriteAsync(db => db.Execute(update), CancellationToken.None);
 
-    /// <summary>Reclaims all the space that the server would reclaim if a snapshot did not fit.</summary>
+    /// <summary>Frees as much space as possible, as the server does when a snapshot does not fit.</summary>
     private static Task GiveUpAllAsync(TestBucket bucket) =>
         Until("nothing is left to free", async () => !await bucket.Service<CatalogSnapshots>().ReclaimAsync(CancellationToken.None));
 

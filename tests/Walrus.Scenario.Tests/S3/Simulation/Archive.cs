@@ -18,8 +18,8 @@ internal sealed record Archive(
     public HashSet<ObjectVersion> Uncovered { get; } = [];
 
     /// <summary>
-    /// Whether the backup's hold exists only in the database, because the server had no space for a snapshot. Losing the database then
-    /// leaves the backup's blobs unprotected.
+    /// Whether the server lacked the space to save the backup's hold in a snapshot. If the database is then lost, nothing protects the
+    /// backup's blobs from deletion.
     /// </summary>
     public bool IsHoldUnsaved { get; init; }
 

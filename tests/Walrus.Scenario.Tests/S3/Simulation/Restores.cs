@@ -15,8 +15,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     private readonly List<Archive> _archives = [];
 
-    // Locked or held blobs survive a restore, and may leave too little space for the restored files. If the last restore had that risk,
-    // this field is that restore. While the field is null, a snapshot must never fail for lack of space.
+    // Set after a restore that may have run out of space because of locked or held blobs. While it is set, the test tolerates snapshots
+    // that do not fit.
     private Step.RestoreArchive? _crowded;
 
     public async Task<string> TakeSnapshotAsync()
@@ -76,7 +76,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     public async Task<string> RestoreSnapshotAsync()
     {
-        // If the database is lost before the first snapshot after a restore, the manual says to repeat that restore.
+        // No snapshot has fit since the last restore. If the database is lost now, the manual says to repeat that restore.
         if (await AwaitsRoomAsync())
             return $"repeated the last restore, {await RestoreArchiveAsync(_crowded!, losesDatabase: true)}";
 
@@ -140,8 +140,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     private static void UncoverHeldFiles(Archive archive) => archive.Uncover(static (_, place) => place.Blob is not null);
 
     /// <summary>
-    /// Stops expecting these archives to restore the bucket's large objects, or copies of those objects. A change of encoding moves the
-    /// objects to new blobs, but the archives still refer to the old blobs.
+    /// Records that these archives can no longer restore the bucket's large objects or their copies. Call this after the bucket's encoding
+    /// changes, which moves those objects to new blobs.
     /// </summary>
     private void UncoverLargeObjects(string bucket, IEnumerable<Archive> archives)
     {
@@ -152,9 +152,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Restoring an old archive can lose blobs that newer archives need. This method stops expecting the newer archives to restore the
-    /// files in those blobs. If a newer archive has no hold, all its blobs are at risk. With a hold, only blobs that the restored ledger
-    /// lacks are at risk.
+    /// Stops expecting newer archives to restore the files that restoring an older archive may have lost. Without <c>--hold</c>, that is
+    /// every file in a blob. With <c>--hold</c>, it is only the files in blobs that the restored ledger lacks.
     /// </summary>
     private async Task NoteOlderRestoreAsync(Step.RestoreArchive step)
     {
@@ -170,8 +169,8 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// A restore can change a bucket back to an earlier encoding. For each such bucket, stops expecting the archives to restore its large
-    /// objects.
+    /// Finds the buckets whose encoding was changed by a restore. Their large objects move to new blobs, so the archives no longer cover
+    /// them.
     /// </summary>
     private async Task NoteEncodingsAsync(Dictionary<string, string?> before, IEnumerable<Archive> archives)
     {
@@ -180,7 +179,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
     }
 
     /// <summary>
-    /// Asserts that every promised version is readable after a restore. The other listed versions must also be readable, unless
+    /// Asserts that the versions in <c>promised</c> are readable after a restore. The other listed versions must also be readable, unless
     /// <c>walrus s3 verify</c> reports them as lost. Then tries to delete the lost versions.
     /// </summary>
     private async Task<string> CheckContentAsync(Moment restored, ImmutableHashSet<ObjectVersion> promised)

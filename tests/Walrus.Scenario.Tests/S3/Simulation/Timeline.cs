@@ -6,8 +6,7 @@ namespace Walrus.S3.Tests.Simulation;
 /// <param name="Time">A time on the network's clock by which the change was complete.</param>
 /// <param name="Listed">The versions that appear in bucket listings.</param>
 /// <param name="Lost">
-/// The versions that are still listed after a restore, but that <c>walrus s3 verify</c> reports as lost. Versions that the restore must
-/// preserve are never included.
+/// The versions that a restore was allowed to lose. They are still listed, but <c>walrus s3 verify</c> reports them as lost.
 /// </param>
 /// <param name="Locked">The versions for which the server acknowledged a lock.</param>
 internal sealed record Moment(

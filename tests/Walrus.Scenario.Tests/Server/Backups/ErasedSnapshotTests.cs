@@ -68,7 +68,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
 
         Assert.Equal(before, (await CheckAsync(bucket))[..^1]);
 
-        // The wrong disks now hold one new snapshot. A second check must still delete nothing.
+        // A second check must also delete nothing, even though the snapshot from the first check is intact.
         Assert.Equal(before, (await CheckAsync(bucket))[..^1]);
 
         BlobId[] ListBlobs() => [.. bucket.OwnedBlobs().Concat(bucket.OwnedBlobs(snapshots: true)).Select(static blob => blob.BlobId)];
@@ -132,7 +132,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
     private static Task EraseAsync(WalrusNetwork network, IEnumerable<BlobId> blobs) => Task.WhenAll(
         from blob in blobs from node in network.Nodes select node.Store.DeleteBlobAsync(blob, CancellationToken.None).AsTask());
 
-    /// <summary>Makes the check due, as a restore does. Returns the snapshots that remain after maintenance has run.</summary>
+    /// <summary>Triggers the snapshot check that follows a restore. Returns the snapshots that remain afterwards.</summary>
     private static async Task<BlobId[]> CheckAsync(TestBucket bucket)
     {
         await bucket.Service<CatalogDatabase>().WriteAsync(
@@ -171,7 +171,9 @@ public sealed class ErasedSnapshotTests(Networks networks)
         return old;
     }
 
-    /// <summary>Asserts that the erased snapshots leave the ledger, and that the new snapshot can restore a lost database.</summary>
+    /// <summary>
+    /// Asserts that the snapshots in <c>erased</c> are removed from the ledger, and that the new snapshot can restore a lost database.
+    /// </summary>
     private static async Task AssertRecoversAsync(BackupNetwork network, BlobId[] erased)
     {
         for (int sweep = 0; sweep < 2; sweep++)

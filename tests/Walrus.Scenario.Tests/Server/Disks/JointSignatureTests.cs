@@ -5,8 +5,8 @@ using Walrus.Server.Tests.Recovery;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Tests the single signature that a server creates for all its nodes. A compact blob requires every node's confirmation, so its upload
-/// must fail if the signature omits a node.
+/// Tests the single signature that a server creates for all its nodes. The tests use compact blobs, whose upload fails if the signature
+/// omits any node.
 /// </summary>
 [LinuxOnly]
 public sealed class JointSignatureTests

@@ -4,9 +4,8 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Tests that maintenance moves no objects after disks are replaced, in case the operator has mounted the wrong ones. Each test starts with
-/// two of four disks replaced by blank ones, which makes the object <c>Compact</c> unreadable. The objects <c>Full</c> and <c>Small</c>
-/// survive, and maintenance would normally move them into compact blobs.
+/// Tests that maintenance moves no objects after a disk replacement, which may have been a mistake. Each test starts with two of four disks
+/// blank. One object is then unreadable. Two others survive, and would normally be moved.
 /// </summary>
 [LinuxOnly]
 public sealed class PausedMoveTests : IAsyncLifetime

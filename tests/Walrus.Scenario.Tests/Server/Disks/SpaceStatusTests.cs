@@ -92,8 +92,8 @@ public sealed class SpaceStatusTests
         StoreBudget budget = server.Services.GetRequiredService<StoreBudget>();
         StorePlan[] plans = [new(StorePurpose.Upload), new(StorePurpose.Conversion, BucketEncoding.Compact), new(StorePurpose.Snapshot)];
 
-        // As the free space shrinks, uploads are refused first, then conversions, and finally snapshots. The last step is below each disk's
-        // reserve of 5,120 KiB, where nodes refuse all blobs.
+        // As the free space shrinks, uploads are refused first, then conversions, and finally snapshots. Below 5,120 KiB, nodes refuse all
+        // blobs.
         foreach ((int kibibytes, int refused) in new[] { (9000, 0), (7000, 1), (5400, 2), (5100, 3) })
         {
             Array.ForEach(disks, disk => disk.Fill(leaving: kibibytes << 10));

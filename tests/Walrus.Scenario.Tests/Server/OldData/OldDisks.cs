@@ -14,7 +14,7 @@ internal static class OldDisks
     public static string[] Options(OldNetwork network, int count) => ["--disks", string.Join(',', ListFolders(network, count))];
 
     /// <summary>
-    /// Writes the unpacked disks' paths into <c>disks.json</c>, because in a real upgrade the disks are still at their recorded paths.
+    /// Updates the paths in <c>disks.json</c> to where the test data was unpacked, so that the disks do not appear to have moved.
     /// </summary>
     public static async Task<JsonArray> RelocateAsync(OldNetwork network, int count)
     {

@@ -13,8 +13,7 @@ public sealed class CompactFolderTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    // maxBytes includes about 6 MB for the collection's root blob. That blob has the full encoding, and takes this much space regardless of
-    // its content.
+    // maxBytes includes a fixed overhead of about 6 MB for the collection's root blob, which has the full encoding.
     [Fact]
     public Task A_folder_of_16_MB_takes_at_most_twice_its_size() => PublishAsync(files: 8, maxBytes: 32_000_000);
 

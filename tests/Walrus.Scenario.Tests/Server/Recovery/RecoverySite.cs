@@ -34,7 +34,9 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public bool? KeysOnDisks { get; set; } = true;
 
-    /// <summary>Whether the next start enables the development controls. This does not change the rules of an existing network.</summary>
+    /// <summary>
+    /// Whether the next start enables the development controls. This does not switch an existing ledger to the development rules.
+    /// </summary>
     public bool HasControls { get; set; }
 
     public RecoveryLimits Limits { get; set; } = new(Scrub: null) { Retry = TimeSpan.FromSeconds(1) };

@@ -74,7 +74,10 @@ internal sealed class S3Users(string data) : IDisposable
     /// <summary>Excludes an object from later verification.</summary>
     public void Forget(string key) => _objects.TryRemove(key, out _);
 
-    /// <summary>Excludes recently changed objects from verification. The cutoff time is <c>moment</c> minus <c>span</c>.</summary>
+    /// <summary>
+    /// Excludes objects from verification if they changed less than <c>span</c> before <c>moment</c>, which is a <c>Stopwatch</c>
+    /// timestamp.
+    /// </summary>
     public void ForgetLast(TimeSpan span, long moment)
     {
         foreach ((string key, _) in _objects.Where(known => Stopwatch.GetElapsedTime(known.Value.Acknowledged, moment) <= span))

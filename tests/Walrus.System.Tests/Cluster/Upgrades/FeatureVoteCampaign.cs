@@ -21,7 +21,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
-    /// <summary>Release 1.0 is included, because only a network founded with that release needs a vote to enable every feature.</summary>
+    /// <summary>Release 1.0 is included because its networks start with no features enabled.</summary>
     [Theory]
     [InlineData(Release10)]
     [InlineData(Release12)]

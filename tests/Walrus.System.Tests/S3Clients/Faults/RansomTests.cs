@@ -52,8 +52,8 @@ public sealed class RansomTests : IAsyncLifetime
         JsonElement unpaid = Parse(await same.RunAsync("restore", "--locked", "--json"), exitCode: 1);
         Assert.Equal([_locked.Count + 1, _locked.Count + 1, 0], Counts(unpaid)[..^1]);
 
-        // The last count is the number of forgeries. The attacker forged one record for each locked version. The server may have stored
-        // that record twice: once during maintenance, and once for SaveReceiptsAsync.
+        // The last count is the number of forged lock records. The compromised server may have written each one twice: during maintenance,
+        // and for SaveReceiptsAsync.
         Assert.InRange(Counts(unpaid)[^1], _locked.Count, 2 * _locked.Count);
         await AssertRestoredAsync(same, alsoListed: [Note]);
         await same.Process.KillAsync();

@@ -30,7 +30,7 @@ public enum Accident
     /// </summary>
     Convert,
 
-    /// <summary>Users store data until the server is 60% to 90% full. The remaining space is enough for about two more scenarios.</summary>
+    /// <summary>Users store data until the server is 60% to 90% full. The simulation can then run for about two more accidents.</summary>
     Crowding,
 
     /// <summary>All disks are lost, which ends the simulation.</summary>

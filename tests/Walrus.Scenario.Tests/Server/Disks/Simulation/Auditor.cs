@@ -14,7 +14,7 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
     // suspension can add one more epoch.
     private const int MaxEpochsToRegainShards = 3;
 
-    // The status may take a minute to reflect a fault. It counts as stable once it has been accurate for a while.
+    // The status must reflect a fault within MaxLag, and then stay accurate for SettlingTime.
     private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(90), SettlingTime = TimeSpan.FromSeconds(2);
 
     /// <summary>The number of disks that can fail without stopping reads, as the server reported it after the last recovery.</summary>

@@ -290,8 +290,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
         List<SimulatedDisk> right = [.. _site.Listed], wrong = await PrepareSparesAsync(right, areOlderCopies);
         _site.Exchange(right, wrong);
 
-        // The server was not told that its disks were replaced, so any write that it acknowledges now must survive the removal of the wrong
-        // disks.
+        // The server may refuse to start with the wrong disks. If it does start, every write that it acknowledges must still be readable
+        // once the right disks are back.
         if (await TryRestartAsync())
         {
             await _users.RunThroughAsync(static () => Task.CompletedTask);
@@ -371,7 +371,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     /// </summary>
     private async Task ConvertAsync()
     {
-        // This is the last chance to restore an earlier backup, because converting deletes the blobs that it needs.
+        // Restore any earlier backup now, because the conversion deletes the backup's blobs.
         await RestoreAnyBackupAsync();
         await _users.SwapEncodingsAsync();
     }
@@ -384,8 +384,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     }
 
     /// <summary>
-    /// Restores an earlier scenario's backup, unless it has been restored already. Call this before any scenario that deletes the backup's
-    /// blobs.
+    /// Tests the pending backup, if there is one, by restoring it. Call this before any scenario that deletes the backup's blobs.
     /// </summary>
     private async Task RestoreAnyBackupAsync()
     {

@@ -90,7 +90,9 @@ public sealed class DiskSimulationCampaign
         Assert.True(failures.IsEmpty, string.Join("\n\n", failures));
     }
 
-    /// <summary>Runs eight random scenarios. Half of the runs end with a dead disk on a nearly full server.</summary>
+    /// <summary>
+    /// Runs one simulation with eight random accidents. For half of the seeds, it ends with a dead disk on a nearly full server.
+    /// </summary>
     private static Task<string> RunAsync(int seed)
     {
         Random random = new(~seed);
@@ -101,12 +103,12 @@ public sealed class DiskSimulationCampaign
         {
             accidents[^random.Next(1, 3)] = random.Next(2) == 0 ? Accident.DeadForDays : Accident.DeadForWeeks;
 
-            // Let two epochs pass before filling the server, so that nodes delete their old shards and measure their capacity again.
-            // Accident.Kill may have left a wrong capacity: its separate server process sees the real disk, not the simulated ones.
+            // Let two epochs pass before filling the server, so that nodes delete their old shards and measure their capacity again. The
+            // capacity may be wrong after the Kill scenario, which runs the server without the simulated disks.
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
-            // Use a shard count that divides evenly among the nodes. Otherwise, a dead node might hold a leftover shard, which the ledger
-            // could reassign to a node that has no space for it.
+            // Give every node the same number of shards. Otherwise, rounding could move a dead node's extra shard to a node that has no
+            // space for it.
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 

@@ -206,7 +206,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
             return false;
         CapacityBody capacity = (await site.GetStatusAsync()).Capacity;
 
-        // The refusal is a real failure if the network has lost capacity since it was filled, or if it is not nearly full.
+        // A refusal is acceptable only if uploads have nearly filled the network. A drop in capacity would be a bug.
         return (ulong)capacity.TotalBytes >= _capacityWhenFilled * 0.97 && (ulong)capacity.UsedBytes >= (ulong)capacity.TotalBytes * 0.9;
     }
 
