@@ -1,8 +1,10 @@
 using System.Text;
 using Walrus.Cli.Tests.S3;
 using Walrus.Client.S3;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
+using Walrus.S3.Catalog;
 using Walrus.S3.Notifications;
 using Walrus.Support.Servers;
 using Walrus.Testing;
@@ -81,6 +83,27 @@ public sealed class WebhookDeliveryTests(Networks networks)
         Assert.Matches(@"discarded\W+1", await network.RunS3Async("webhook", "clear", "inbox"));
         await Until("the problem has ended", () => bucket.Problems() is []);
         Assert.Equal(0, await bucket.CountRowsAsync("webhook_event") + await bucket.CountRowsAsync("webhook_backlog"));
+    }
+
+    [Fact]
+    public async Task A_rejected_event_does_not_hide_that_a_restore_may_have_lost_others()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync();
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, target);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule());
+        await bucket.Service<CatalogDatabase>().WriteAsync(static db => db.RecordRestoreAsync(), CancellationToken.None);
+        target.StatusOf = static _ => 422;
+
+        await bucket.PutAsync("key", [1]);
+        await Until("the health check reports the rejection", () => Reason().Contains("has rejected 1", StringComparison.Ordinal));
+        Assert.Contains("lost in a restore", Reason(), StringComparison.Ordinal);
+
+        target.StatusOf = static _ => 200;
+        await network.RunS3Async("webhook", "retry", "inbox");
+        await target.WaitForAsync(1);
+        await Until("only the restore is reported", () => Reason().StartsWith("Events for the webhook 'inbox'", StringComparison.Ordinal));
+
+        string Reason() => bucket.Service<HealthRegistry>().FindReason("s3_events_undelivered") ?? "";
     }
 
     [Theory, InlineData(500), InlineData(503)]
