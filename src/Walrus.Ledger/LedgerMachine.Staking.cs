@@ -37,8 +37,7 @@ public sealed partial class LedgerMachine
         && ExpectedBalance(node, ActiveSetRules.Horizon(_state)) > 0;
 
     /// <summary>
-    /// Returns the absent or suspended members that keep their shards, because no other node can safely take them (specification: control
-    /// plane 4.11). The result is ordered by id.
+    /// Returns the absent or suspended members whose shards cannot be moved safely, ordered by id (specification: control plane 4.11).
     /// </summary>
     internal IReadOnlyList<KeptNode> KeptNodes() => KeepingRules.FindKept(_state, ActiveSetRules.Candidates(_state));
 

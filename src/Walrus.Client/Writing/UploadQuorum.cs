@@ -70,8 +70,8 @@ internal sealed class UploadQuorum : IDisposable
     }
 
     /// <summary>
-    /// Starts preparing the certificate in the background if the blob is compact and all nodes run in this process. A compact blob needs
-    /// every node's confirmation, so the signers are known in advance.
+    /// Starts preparing a compact blob's storage certificate in the background. Such a blob needs every node's confirmation, so the signers
+    /// are known in advance. Does nothing unless this process has the keys of all nodes.
     /// </summary>
     public void Anticipate(StorageNodeClients clients)
     {

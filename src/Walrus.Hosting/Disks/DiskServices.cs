@@ -46,8 +46,8 @@ internal static class DiskServices
 
     private static DiskReport ReportOn(ProcessDisks disks, RebuildMonitor rebuilds, IDiskHardware hardware)
     {
-        // Remember each store's real mount, because its folder may be a symbolic link to another disk. Stores that are created later are
-        // never links, so they use their disk's mount.
+        // A store's folder may be a symbolic link to another disk, so look up its mount. Folders that the server creates later are never
+        // links, and need no entry.
         ConditionalWeakTable<DiskStore, Mount> mounts = [];
         foreach (DiskTenant tenant in disks.All.SelectMany(static disk => disk.Tenants))
             mounts.Add(tenant.Part, hardware.FindMount(tenant.Part.Folder));

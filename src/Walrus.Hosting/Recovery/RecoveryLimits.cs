@@ -2,7 +2,7 @@ using Walrus.Hosting.Nodes;
 
 namespace Walrus.Hosting.Recovery;
 
-/// <summary>The timing of the recovery copies. Only tests change these values.</summary>
+/// <summary>The intervals and timeouts for keeping the recovery copies up to date. Only tests change these values.</summary>
 /// <param name="Scrub">How recovery copies and key shares are checked for damage, or null if scrubbing is off.</param>
 internal sealed record RecoveryLimits(ScrubPlan? Scrub)
 {

@@ -55,8 +55,8 @@ public enum Feature : ushort
     ImmediateCapacity = 10,
 
     /// <summary>
-    /// Lets an absent or suspended member keep its shards when they cannot be moved safely. The member earns no rewards. A move is unsafe
-    /// if the other members lack space, or if one of them would end up with a third or more of all shards.
+    /// Lets an absent or suspended committee member keep its shards, without rewards, when moving them is unsafe. A move is unsafe if the
+    /// other members lack space, or if one of them would end up with a third or more of all shards.
     /// </summary>
     /// <remarks>Requires <see cref="OpenNetwork"/>. Has no effect if the committee agrees on blocks by consensus.</remarks>
     KeptShards = 11,

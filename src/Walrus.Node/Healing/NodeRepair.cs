@@ -63,7 +63,10 @@ internal sealed partial class NodeRepair(
     /// <summary>Whether the node holds everything that an attestation covers. Individual missed uploads are ignored.</summary>
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
-    /// <summary>Whether the node still has most of its data, but cannot store its new shards because a disk is full or failing.</summary>
+    /// <summary>
+    /// Whether a full or failing disk stops the node from storing its new shards. False if half or more of the node's shards are still
+    /// incoming.
+    /// </summary>
     public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
         && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count
         && node.DiskFailure is not null
@@ -154,7 +157,7 @@ internal sealed partial class NodeRepair(
     public Task EndAbsenceAsync() =>
         Interlocked.Exchange(ref _wasAbsent, false) ? Task.Run(() => CoverAbsence(owes: false)) : Task.CompletedTask;
 
-    /// <summary>Moves the cursor past a new blob that the node holds or has queued.</summary>
+    /// <summary>Moves the cursor past a newly certified blob. The node must already hold the blob, or have queued it for healing.</summary>
     public void MovePast(CertifiedBlob blob) => Update(cursor => cursor with { Followed = blob.Position + 1 });
 
     /// <summary>Records that the node has seen every certified blob. If a repair pass is waiting, starts it.</summary>

@@ -8,9 +8,8 @@ internal static class AccessKeyTable
     public const string Columns = "k.name, k.owner, k.bucket, k.read_only, k.created, k.secret";
 
     /// <summary>
-    /// The prefix for access keys with a property that releases before 1.4 do not know. Such a key with the id "abc" is stored under the
-    /// name "/abc". Older releases then cannot look it up, because a valid id never contains a slash. They still keep its row in their
-    /// snapshots and backups.
+    /// The prefix that hides an access key from older releases, if the key uses a property that was added in 1.4. The id "abc" is stored as
+    /// "/abc", which is never a valid id. Older releases still keep the row in their snapshots and backups.
     /// </summary>
     public const char ExtendedPrefix = '/';
 

@@ -93,8 +93,8 @@ internal static class DeletableBlobs
     }
 
     /// <summary>
-    /// Finds unused blobs that the last snapshot does not refer to, or that are already being deleted. There may be millions, so only the
-    /// oldest are examined.
+    /// Finds unused blobs that the last snapshot does not refer to. Also includes blobs that are already being deleted. There may be
+    /// millions, so only the oldest are examined.
     /// </summary>
     private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
         $"""

@@ -2,7 +2,9 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>The events of one bucket for one webhook. <c>Lost</c> counts those that were dropped without being sent.</summary>
+/// <summary>
+/// Counts one bucket's undelivered events for one webhook. <c>SetAside</c> counts rejected events, and <c>Lost</c> counts dropped events.
+/// </summary>
 internal sealed record Backlog(string Target, long Bucket, long Waiting, long SetAside, long Lost);
 
 /// <summary>A webhook's last error. <c>IsCurrent</c> means that an event that failed is still waiting.</summary>

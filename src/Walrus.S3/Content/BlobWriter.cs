@@ -82,7 +82,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
             await budget.MeasureAsync();
             Shortage? shortage = budget.FindShortage(demand);
 
-            // A write that cannot wait gives up if the disks are full, because deleting blobs frees disk space only after a delay.
+            // Deleting blobs would free disk space only after a delay. So if the disks are full, only a write that can wait tries it.
             if (shortage is null || !mayFreeMore || (shortage.IsOnDisks && !demand.Plan.CanWait))
                 return shortage;
         }

@@ -62,7 +62,9 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     public int Merges { get; init; }
 }
 
-/// <summary>A blob that is about to be stored. Unless its files are locked, it is deletable and has the maximum lifetime.</summary>
+/// <summary>
+/// A blob that is about to be stored. It is normally deletable and has the maximum lifetime. Blobs for Object Lock are the exception.
+/// </summary>
 internal sealed record NewBlob(IBlobSource Source, StorePlan Plan)
 {
     public QuiltInput[]? QuiltFiles { get; init; }

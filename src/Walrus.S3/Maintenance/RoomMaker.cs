@@ -17,8 +17,8 @@ internal sealed partial class RoomMaker(
     private volatile Task<bool>? _step;
 
     /// <summary>
-    /// Tries the maintenance tasks in order until one makes progress, and returns false if none does. Concurrent callers share one attempt.
-    /// The attempt cannot be canceled, because a half-written blob would waste the maintenance reserve.
+    /// Tries the maintenance tasks in order until one makes progress, and returns false if none does. Concurrent callers share one run.
+    /// Callers cannot cancel it, because an interrupted rewrite would leave a partial blob that wastes space.
     /// </summary>
     public async Task<bool> StepAsync()
     {

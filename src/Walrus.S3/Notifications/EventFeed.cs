@@ -8,9 +8,9 @@ namespace Walrus.S3.Notifications;
 /// <summary>Starts this process's event listeners and limits their number. Also deletes old events from the catalog's feed.</summary>
 internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : IJob
 {
-    // Each user may have 100 listeners. Once the process has 200, every user except root is limited to 10. This bounds the total, because
-    // only the operator can add users.
-    public const int MaxListenersPerUser = 100, MinListenersPerUser = 10, BusyListeners = 200;
+    // Each user may have 100 listeners. Once all users together have 200, every user except root is limited to 10. Only the operator can
+    // add users, so no overall limit is needed.
+    public const int MaxListenersPerUser = 100, MaxListenersIfBusy = 10, BusyListeners = 200;
 
     /// <summary>The minimum time for which an event stays in the feed.</summary>
     public static readonly TimeSpan Retention = TimeSpan.FromMinutes(2);
@@ -84,11 +84,11 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
     {
         lock (_lock)
         {
-            int limit = key.IsRoot || _users.Count < BusyListeners ? MaxListenersPerUser : MinListenersPerUser;
+            int limit = key.IsRoot || _users.Count < BusyListeners ? MaxListenersPerUser : MaxListenersIfBusy;
             if (_users.Count(user => user == UserOf(key)) >= limit)
             {
                 throw S3Exception.SlowDown(
-                    $"A user may have {MaxListenersPerUser} listeners, or {MinListenersPerUser} once the server has {BusyListeners}.");
+                    $"A user may have {MaxListenersPerUser} listeners, or {MaxListenersIfBusy} once the server has {BusyListeners}.");
             }
 
             _users.Add(UserOf(key));

@@ -24,13 +24,13 @@ internal sealed class RetrySchedule(TimeSpan firstPause, TimeProvider time)
 
     public bool HasFailures => _failures.Count > 0;
 
-    /// <summary>Whether the target has accepted an event since it last seemed to be down.</summary>
+    /// <summary>Whether the target is considered to be up. After an outage, it must accept an event first.</summary>
     public bool IsAccepting => _ofTarget == default;
 
     /// <summary>The time until the target may be called again.</summary>
     public TimeSpan Pause => TimeLeft(_ofTarget);
 
-    /// <summary>The remaining pause before failed events may be retried.</summary>
+    /// <summary>The time left until the next retry is allowed.</summary>
     public TimeSpan RetryPause => TimeLeft(_ofRetries);
 
     private TimeSpan Now => time.GetElapsedTime(_created);

@@ -63,8 +63,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
     public bool IsBusy => _open.Count > 0;
 
     /// <summary>
-    /// Whether a new event can be sent now. Low-priority retries do not count against the limit, because they will probably time out again
-    /// and must not delay new events.
+    /// Whether a new event can be sent now. Low-priority retries may stay open until they time out, so the adaptive limit ignores them.
     /// </summary>
     public bool HasRoom => _open.Count < RequestLimit.Max && Load - _open.Count(static request => request.UsesSpareRoom) < _limit.Value;
 
@@ -145,7 +144,7 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
             ended.Add((request, await request.Response));
         }
 
-        // Record successes last, so that they end any pause that the failures have started.
+        // A failure starts a backoff and a success ends it, so record the successes last.
         foreach ((Request request, Attempt attempt) in ended.OrderBy(static one => one.Attempt.IsAccepted))
         {
             if (attempt.IsAccepted)
@@ -177,8 +176,8 @@ internal sealed class WebhookSender(NotificationLimits limits, TimeProvider time
         List<Request> passed = _open.FindAll(other => other.Started <= request.Started);
         int load = Math.Max(request.Load - passed.Count(static earlier => earlier.IsLoad), 1);
 
-        // A fast response shows that the webhook is not busy, so earlier open requests must be stuck. Slow responses prove this only in
-        // large numbers, because a busy webhook may answer in any order.
+        // Mark earlier open requests as stuck after one fast response, or after many slow ones. One slow response proves nothing, because a
+        // busy webhook may answer in any order.
         foreach (Request earlier in passed)
             earlier.IsOvertaken |= duration < limits.RequestTimeout / 10 || ++earlier.LaterSuccesses == RequestLimit.Max;
 

@@ -144,7 +144,7 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     }
 }
 
-/// <summary>The encodings of the blobs that are known to be unreadable.</summary>
+/// <summary>Describes which encodings are affected when blobs are unreadable.</summary>
 internal enum UnreadableKind
 {
     None,

@@ -72,8 +72,8 @@ internal sealed class StoreBudget(
     public bool MustPack => _backlog.Usage.PendingFiles > 0 && !HasRoomToWait(setup.Settings.InlineBytes);
 
     /// <summary>
-    /// Whether the small files in the database need more than half of the maintenance reserve. If so, they should be packed into blobs
-    /// before the next snapshot, which would otherwise copy them.
+    /// Whether the small files in the database should be packed into blobs before the next snapshot. A snapshot copies these files, so they
+    /// should not need more than half of the maintenance reserve.
     /// </summary>
     public bool HasManyWaitingFiles => RoomForWaitingFiles > Reserve / 2;
 

@@ -83,8 +83,7 @@ internal sealed class CatalogSnapshots(
         if (!await TakeIfAsync(IsOversized, Scope.Full, cancellationToken))
             return false;
 
-        // If replacing the chain with a full snapshot saved little space, remember the new size. The next replacement waits until the chain
-        // is much larger.
+        // Avoid repeating a full snapshot that saved little space. Remember its size, and wait until the snapshots take much more.
         long after = SizeOfChain(await catalog.QueryAsync(SnapshotState.ReadAsync));
         _smallestChain = before > WithMargin(after) ? 0 : after;
         return true;

@@ -84,8 +84,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     }
 
     /// <summary>
-    /// Throws if the access key's policy explicitly denies setting a new bucket's tags or ownership. A policy that does not mention them
-    /// allows both.
+    /// Checks that the access key may set a new bucket's tags and ownership. Throws only if the key's policy has an explicit Deny.
     /// </summary>
     public static void RefuseDeniedSettings(S3Request request, Bucket created)
     {

@@ -18,7 +18,7 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
         await request.Response.WriteAsJsonAsync(all, S3Json.Default.S3KeyBodyArray);
     }
 
-    /// <summary>Creates a key whose properties are in the query.</summary>
+    /// <summary>Creates an access key from the request's query parameters.</summary>
     public Task PostAsync(S3Request request)
     {
         RefuseOtherParameters(request, ["user", "bucket", "read-only"], "A key takes user, bucket and read-only.");

@@ -55,8 +55,8 @@ internal sealed class LogReclaim(SliverLog log, IndexContents contents)
         EraseRowsAsync(blob, contents.Catalog.EntriesOf(blob), LogRecordKind.DeleteBlob, new EntryKey(blob, 0));
 
     /// <summary>
-    /// Deleting a shard appends a record to the log. If the disk is too full for that record, this method makes room by erasing some of the
-    /// shard's slivers first.
+    /// Erases some of a shard's slivers to make room on a full disk. Deleting the whole shard needs that room, because it appends a record
+    /// to the log.
     /// </summary>
     /// <returns>The number of slivers erased, or zero if the shard is already empty.</returns>
     public async ValueTask<int> EraseFromShardAsync(EntryKey deletion)

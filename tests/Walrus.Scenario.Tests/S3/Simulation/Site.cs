@@ -15,8 +15,7 @@ namespace Walrus.S3.Tests.Simulation;
 internal sealed class Site : IAsyncDisposable
 {
     /// <summary>
-    /// The timeout for each request. It also detects maintenance that never ends, because a request to advance the clock waits for
-    /// maintenance to finish.
+    /// The timeout for each request. Advancing the clock waits for maintenance, so this timeout also catches maintenance that never ends.
     /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 

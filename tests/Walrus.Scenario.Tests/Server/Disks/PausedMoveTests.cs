@@ -4,8 +4,8 @@ using Walrus.Client.S3;
 namespace Walrus.Server.Tests.Disks;
 
 /// <summary>
-/// Tests that maintenance moves no objects after a disk replacement, which may have been a mistake. Each test starts with two of four disks
-/// blank. One object is then unreadable. Two others survive, and would normally be moved.
+/// Tests that maintenance moves no objects while the operator may still undo a disk replacement. Each test starts with two of four disks
+/// blank. One object is then unreadable. Two objects survive, and would normally be moved.
 /// </summary>
 [LinuxOnly]
 public sealed class PausedMoveTests : IAsyncLifetime
