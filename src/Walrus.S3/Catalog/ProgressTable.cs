@@ -12,7 +12,7 @@ internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
     /// <summary>The key for the progress of the check that follows a change of encoding.</summary>
     public const long SharingCheck = -1;
 
-    /// <summary>The id of the row that exists once the snapshots have been checked after a restore.</summary>
+    /// <summary>The key for the outcome of the snapshot check that follows a restore.</summary>
     public const long SnapshotCheck = -2;
 
     public const string Create = "CREATE TABLE progress (bucket bigint PRIMARY KEY, stamp bigint NOT NULL, document text NOT NULL)";

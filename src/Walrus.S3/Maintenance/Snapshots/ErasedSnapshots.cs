@@ -51,8 +51,8 @@ internal sealed partial class ErasedSnapshots(
 
     private async Task<int> CheckIfRestoredAsync(CancellationToken cancellationToken)
     {
-        // Run the check only after a restore, which clears the saved outcome. At other times, missing snapshots suggest a temporary disk
-        // problem, so they must stay on the ledger.
+        // Run the check only after a restore, which invalidates the saved outcome. At other times, missing snapshots suggest a temporary
+        // disk problem, so they must stay on the ledger.
         (Outcome? saved, long stamp) = await progress.ReadAsync<Outcome>(ProgressTable.SnapshotCheck);
         if (saved is not null)
             return 0;
