@@ -98,9 +98,8 @@ internal sealed class CapacityVoter(
             if (!users.Contains(node))
                 continue;
 
-            // The free space is a cached value, so the sum may count recent writes twice. Limit it to the disk's size.
-            DiskSpace space = fileSystem.First().Space;
-            capacity += Math.Min(space.Free + tenants.Sum(static tenant => tenant.StoredBytes), space.Total) / users.Count;
+            DiskSpace[] measured = [.. fileSystem.Select(static disk => disk.Space)];
+            capacity += (measured[0].Free + measured.Sum(static space => space.Slivers)) / users.Count;
         }
 
         return capacity / 10 * 9;

@@ -10,7 +10,7 @@ internal sealed record DiskTenant(string Node, DiskSet Set, DiskStore Part)
 {
     public bool IsInService => Set.InService.Contains(Part);
 
-    public long StoredBytes => IsInService ? Part.Store.GetStatistics().StoredBytes : 0;
+    public long StoredBytes => IsInService ? ((ILocalStore)Part.Store).StoredBytes : 0;
 }
 
 /// <summary>The total size and the free space of a file system, in bytes.</summary>
@@ -26,6 +26,9 @@ internal sealed record DiskSpace(long Total, long Free)
 
     /// <summary>Whether the file system has free space, but cannot create another file.</summary>
     public bool LacksInodes { get; init; }
+
+    /// <summary>The space that the disk's slivers used when <see cref="Free"/> was measured.</summary>
+    public long Slivers { get; init; }
 
     public bool IsNearlyFull => Room < Total / 100;
 
@@ -103,6 +106,8 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
 
     public string? WriteError => FindFirst(static tenant => tenant.IsInService ? tenant.Part.WriteError : null);
 
+    public long StoredBytes => Tenants.Sum(static tenant => tenant.StoredBytes);
+
     /// <summary>The bytes that still have to move to other disks.</summary>
     public long LeavingBytes => Tenants.Where(static tenant => tenant.Part.IsLeaving).Sum(static tenant => tenant.StoredBytes);
 
@@ -167,7 +172,7 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
                 using (Monitor.Reads.Begin())
                 {
                     hardware.Probe(part.Folder);
-                    Space = hardware.Measure(part.Folder);
+                    Space = Measure(part.Folder);
                 }
 
                 part.Room = Space.Room;
@@ -177,6 +182,14 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
                 set.Fail(part, error.Message);
             }
         }
+    }
+
+    private DiskSpace Measure(string folder)
+    {
+        // Slivers may be written or erased during the measurement. Use the smaller count, so that no byte is both free and used.
+        long before = StoredBytes;
+        DiskSpace space = hardware.Measure(folder);
+        return space with { Slivers = Math.Min(before, StoredBytes) };
     }
 
     /// <summary>Returns instructions for replacing this disk.</summary>

@@ -58,6 +58,8 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
 
     bool IDiskStore.IsPaused { get => _rewriter.IsPaused; set => _rewriter.IsPaused = value; }
 
+    long ILocalStore.StoredBytes => _writer.Log.Sizes.Total;
+
     string? ILocalStore.Failure => _writer.Failure;
 
     string? ILocalStore.IndexProblem => Index.WriteError is { } error

@@ -17,6 +17,9 @@ internal interface ILocalStore
     /// <summary>A description of widespread read errors, or null. The store keeps serving the entries that it can read.</summary>
     string? ReadProblem { get; }
 
+    /// <summary>The disk space that the store uses. Reading it never waits for the index, and never throws.</summary>
+    long StoredBytes { get; }
+
     /// <summary>The number of segments in which a read has hit an I/O error, even if a retry then succeeded.</summary>
     int SegmentsWithErrors { get; }
 

@@ -24,13 +24,14 @@ public sealed class DiskVoteTests
         Assert.Equal(status.Shards / 2.0, (ulong)status.Capacity.TotalBytes / voteForOneDisk, tolerance: 0.01);
     }
 
-    [Fact]
-    public async Task Uploads_since_the_last_measurement_of_free_space_do_not_raise_the_votes()
+    [Theory, InlineData(0), InlineData(40 << 20)]
+    public async Task Uploads_since_the_last_measurement_of_free_space_do_not_change_the_votes(int otherBytes)
     {
-        const long DiskBytes = 40 << 20;
+        const long FreeBytes = 40 << 20;
         await using SimulatedServer server = new();
         server.Hardware.HangTimeout = TimeSpan.FromMinutes(10);
-        SimulatedDisk[] disks = [.. Enumerable.Range(0, 4).Select(disk => server.Hardware.Add($"disk{disk}", DiskBytes))];
+        SimulatedDisk[] disks = [.. Enumerable.Range(0, 4).Select(disk => server.Hardware.Add($"disk{disk}", FreeBytes + otherBytes))];
+        Array.ForEach(disks, static disk => disk.Fill(leaving: FreeBytes));
         await server.RestartAsync(disks);
         await server.WaitUntilHealthyAsync();
 
@@ -42,6 +43,6 @@ public sealed class DiskVoteTests
         LedgerReplica ledger = server.Services.GetRequiredService<LedgerReplica>();
         await ledger.WaitUntilCurrentAsync(CancellationToken.None);
         ulong highest = ledger.Read(static machine => machine.Nodes().Max(static node => node.Votes.NodeCapacity));
-        Assert.InRange((double)highest / DiskBytes, 0.5, 0.91);
+        Assert.InRange((double)highest / FreeBytes, 0.88, 0.91);
     }
 }
