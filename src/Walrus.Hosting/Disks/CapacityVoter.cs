@@ -90,16 +90,22 @@ internal sealed class CapacityVoter(
     private long MeasureCapacity(string node)
     {
         long capacity = 0;
-        IEnumerable<Disk> working = _disks!.All.Where(static disk => disk.Tenants.Exists(static tenant => tenant.IsInService));
-        foreach (IGrouping<string, Disk> fileSystem in working.GroupBy(static disk => disk.Mount!.FileSystem))
+        IEnumerable<IGrouping<string, (DiskSpace Space, DiskTenant Tenant)>> fileSystems =
+            from disk in _disks!.All
+            let space = disk.Space
+            from tenant in disk.Tenants
+            where tenant.IsInService
+            group (space, tenant) by disk.Mount!.FileSystem;
+        foreach (IEnumerable<(DiskSpace Space, DiskTenant Tenant)> stores in fileSystems)
         {
-            DiskTenant[] tenants = [.. fileSystem.SelectMany(static disk => disk.Tenants)];
-            HashSet<string> users = [.. from tenant in tenants where tenant.IsInService && !tenant.Part.IsLeaving select tenant.Node];
+            HashSet<string> users = [.. from store in stores where !store.Tenant.Part.IsLeaving select store.Tenant.Node];
             if (!users.Contains(node))
                 continue;
 
-            DiskSpace[] measured = [.. fileSystem.Select(static disk => disk.Space)];
-            capacity += (measured[0].Free + measured.Sum(static space => space.Slivers)) / users.Count;
+            // Folders on one file system are measured at different times. Use the lowest free space, so that no byte counts twice.
+            long free = stores.Min(static store => store.Space.Free);
+            long used = stores.Sum(static store => store.Space.Slivers.GetValueOrDefault(store.Tenant.Node));
+            capacity += (free + used) / users.Count;
         }
 
         return capacity / 10 * 9;

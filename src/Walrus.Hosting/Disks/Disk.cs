@@ -27,8 +27,8 @@ internal sealed record DiskSpace(long Total, long Free)
     /// <summary>Whether the file system has free space, but cannot create another file.</summary>
     public bool LacksInodes { get; init; }
 
-    /// <summary>The space that the disk's slivers used when <see cref="Free"/> was measured.</summary>
-    public long Slivers { get; init; }
+    /// <summary>The space that each node's slivers used on the disk when <see cref="Free"/> was measured.</summary>
+    public Dictionary<string, long> Slivers { get; init; } = [];
 
     public bool IsNearlyFull => Room < Total / 100;
 
@@ -105,8 +105,6 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     };
 
     public string? WriteError => FindFirst(static tenant => tenant.IsInService ? tenant.Part.WriteError : null);
-
-    public long StoredBytes => Tenants.Sum(static tenant => tenant.StoredBytes);
 
     /// <summary>The bytes that still have to move to other disks.</summary>
     public long LeavingBytes => Tenants.Where(static tenant => tenant.Part.IsLeaving).Sum(static tenant => tenant.StoredBytes);
@@ -187,9 +185,11 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     private DiskSpace Measure(string folder)
     {
         // Slivers may be written or erased during the measurement. Use the smaller count, so that no byte is both free and used.
-        long before = StoredBytes;
+        Dictionary<string, long> slivers = Tenants.ToDictionary(static tenant => tenant.Node, static tenant => tenant.StoredBytes);
         DiskSpace space = hardware.Measure(folder);
-        return space with { Slivers = Math.Min(before, StoredBytes) };
+        foreach (DiskTenant tenant in Tenants)
+            slivers[tenant.Node] = Math.Min(slivers[tenant.Node], tenant.StoredBytes);
+        return space with { Slivers = slivers };
     }
 
     /// <summary>Returns instructions for replacing this disk.</summary>

@@ -102,7 +102,7 @@ internal static class DiskServices
             disk.Name,
             disk.State,
             [.. disk.Known.Nodes.Union(serving).Order(StringComparer.Ordinal)],
-            (ulong)disk.StoredBytes,
+            (ulong)disk.Tenants.Sum(static tenant => tenant.StoredBytes),
             (ulong)disk.LeavingBytes,
             serving is [] ? 0 : (ulong)disk.Space.Free,
             (ulong)disk.Known.Size,

@@ -80,7 +80,7 @@ internal sealed class RebuildMonitor(
         !ListShards(node).IsEmpty && node.Store.GetStatistics().Blobs == 0 && replica.Read(static machine => machine.CertifiedCount > 0);
 
     /// <summary>
-    /// Returns whether an active node is no longer assigned any shards. This applies only to servers that use <c>--disks</c>.
+    /// Returns whether a node is no longer assigned any shards. Always false for retired nodes, and for servers without <c>--disks</c>.
     /// </summary>
     private bool WaitsForShards(LocalNode node) => parts.Disks is not null && replica.Position > 0 && ListShards(node).IsEmpty
         && replica.Read(machine => machine.Nodes().FirstOrDefault(known => known.Name == node.Name))

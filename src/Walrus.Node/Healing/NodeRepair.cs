@@ -64,8 +64,8 @@ internal sealed partial class NodeRepair(
     public bool IsComplete => _isKnown && _cursor.OwedUntil == 0;
 
     /// <summary>
-    /// Whether a full or failing disk stops the node from storing its new shards. False if half or more of the node's shards are still
-    /// incoming.
+    /// Whether a full or failing disk stops the node from storing its new shards. Always false if at least half of its shards are incoming,
+    /// or if it holds fewer than half of the blobs.
     /// </summary>
     public bool CannotTakeGainedShards => _cursor is { Incoming.IsEmpty: false } cursor
         && 2 * cursor.Incoming.Count(cursor.Shards.Contains) < cursor.Shards.Count

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Grains.Ledger;
+using Walrus.Hosting.Disks;
 using Walrus.Server.Tests.Recovery;
 
 namespace Walrus.Server.Tests.Disks;
@@ -25,7 +26,7 @@ public sealed class DiskVoteTests
     }
 
     [Theory, InlineData(0), InlineData(40 << 20)]
-    public async Task Uploads_since_the_last_measurement_of_free_space_do_not_change_the_votes(int otherBytes)
+    public async Task Uploads_do_not_change_the_votes_before_or_after_the_free_space_is_measured(int otherBytes)
     {
         const long FreeBytes = 40 << 20;
         await using SimulatedServer server = new();
@@ -38,11 +39,39 @@ public sealed class DiskVoteTests
         // The server can still write, but it cannot measure the free space.
         Array.ForEach(disks, static disk => disk.Hang(DiskCalls.Listing));
         await server.StoreAsync(count: 7, length: 1_500_000);
-        await server.Services.Job("capacity_vote").SettleAsync(CancellationToken.None);
+        Assert.All(await VoteAsync(server), static vote => Assert.InRange(vote / FreeBytes, 0.88, 0.91));
 
+        Array.ForEach(disks, static disk => disk.Resume());
+        await server.RestartAsync(disks);
+        await server.WaitUntilHealthyAsync();
+        Assert.All(await VoteAsync(server), static vote => Assert.InRange(vote / FreeBytes, 0.88, 0.91));
+    }
+
+    [Fact]
+    public async Task A_node_does_not_vote_for_the_slivers_of_a_failed_store_on_its_disk()
+    {
+        await using SimulatedServer server = new();
+        server.Hardware.HangTimeout = TimeSpan.FromMinutes(10);
+        SimulatedDisk[] disks = [server.Hardware.Add("a", 80 << 20), server.Hardware.Add("b", 80 << 20)];
+        await server.RestartAsync(disks);
+        await server.StoreAsync(count: 7, length: 1_500_000);
+        Disk shared = server.Services.GetRequiredService<ProcessDisks>().All.Single(disk => disk.Folder == disks[0].Folder);
+        shared.Check();
+        DiskTenant failing = shared.Tenants[0];
+        long usable = disks[0].Size - failing.StoredBytes;
+
+        disks[0].Hang(DiskCalls.Listing);
+        failing.Set.Fail(failing.Part, "Injected failure.");
+
+        Assert.InRange((await VoteAsync(server)).Max() / usable, 0.85, 0.95);
+    }
+
+    /// <summary>Lets the nodes vote, and returns the capacity that each offers.</summary>
+    private static async Task<double[]> VoteAsync(SimulatedServer server)
+    {
+        await server.Services.Job("capacity_vote").SettleAsync(CancellationToken.None);
         LedgerReplica ledger = server.Services.GetRequiredService<LedgerReplica>();
         await ledger.WaitUntilCurrentAsync(CancellationToken.None);
-        ulong highest = ledger.Read(static machine => machine.Nodes().Max(static node => node.Votes.NodeCapacity));
-        Assert.InRange((double)highest / FreeBytes, 0.88, 0.91);
+        return ledger.Read(static machine => machine.Nodes().Select(static node => (double)node.Votes.NodeCapacity).ToArray());
     }
 }
