@@ -102,8 +102,10 @@ internal sealed class CapacityVoter(
             if (!users.Contains(node))
                 continue;
 
-            // Folders on one file system are measured at different times. Use the lowest free space, so that no byte counts twice.
-            long free = stores.Min(static store => store.Space.Free);
+            // Folders on one file system are measured at different times, so use the lowest free space. Skip another node's folder if it
+            // reports a different total size, because it may have its own quota.
+            HashSet<long> ownSizes = [.. from store in stores where store.Tenant.Node == node select store.Space.Total];
+            long free = stores.Where(store => ownSizes.Contains(store.Space.Total)).Min(static store => store.Space.Free);
             long used = stores.Sum(static store => store.Space.Slivers.GetValueOrDefault(store.Tenant.Node));
             capacity += (free + used) / users.Count;
         }

@@ -66,6 +66,38 @@ public sealed class DiskVoteTests
         Assert.InRange((await VoteAsync(server)).Max() / usable, 0.85, 0.95);
     }
 
+    [Fact]
+    public async Task A_quota_on_one_folder_does_not_lower_the_votes_of_the_other_nodes_on_its_file_system()
+    {
+        const long PoolBytes = 800 << 20, Quota = 100 << 20;
+        double[] votes = await VoteOnOneFileSystemAsync(PoolBytes, lastSize: Quota, lastFree: Quota);
+
+        Assert.InRange(votes.Min(), 1, Quota);
+        Assert.All(votes.Order().Skip(1), static vote => Assert.InRange(vote / (PoolBytes / 4), 0.88, 0.91));
+    }
+
+    [Fact]
+    public async Task Nodes_on_one_file_system_share_the_lowest_free_space_that_any_of_them_has_measured()
+    {
+        const long Size = 800 << 20, Lowest = 400 << 20;
+        double[] votes = await VoteOnOneFileSystemAsync(Size, lastSize: Size, lastFree: Lowest);
+
+        Assert.All(votes, static vote => Assert.InRange(vote / (Lowest / 4), 0.88, 0.91));
+    }
+
+    /// <summary>Returns the votes of four nodes on one file system. The last node's folder reports its own size and free space.</summary>
+    private static async Task<double[]> VoteOnOneFileSystemAsync(long size, long lastSize, long lastFree)
+    {
+        await using SimulatedServer server = new();
+        SimulatedDisk last = server.Hardware.Add("last", lastSize);
+        last.Fill(leaving: lastFree);
+        SimulatedDisk[] folders = [server.Hardware.Add("a", size), server.Hardware.Add("b", size), server.Hardware.Add("c", size), last];
+        Array.ForEach(folders, static folder => folder.Pool = "pool");
+        await server.RestartAsync(folders);
+        await server.WaitUntilHealthyAsync();
+        return await VoteAsync(server);
+    }
+
     /// <summary>Lets the nodes vote, and returns the capacity that each offers.</summary>
     private static async Task<double[]> VoteAsync(SimulatedServer server)
     {

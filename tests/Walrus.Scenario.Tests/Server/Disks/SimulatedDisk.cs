@@ -46,6 +46,9 @@ internal sealed class SimulatedDisk
 
     public long Size { get; }
 
+    /// <summary>Disks with the same pool name appear to the server as one file system, like the datasets of a ZFS pool.</summary>
+    public string? Pool { get; set; }
+
     /// <summary>The current or most recent mount point.</summary>
     public string Folder { get; private set; } = "";
 

@@ -40,7 +40,8 @@ internal sealed class SimulatedDisks(string root) : IDiskHardware
 
     public IStorageDevice Open(string folder) => Find(folder) is { } disk ? new SimulatedDevice(disk, folder) : new LocalDevice(folder);
 
-    public Mount FindMount(string folder) => Find(folder) is { } disk ? new Mount(disk.Folder, disk.Id, disk.Id) : Mount.Of(folder);
+    public Mount FindMount(string folder) =>
+        Find(folder) is { } disk ? new Mount(disk.Folder, disk.Pool ?? disk.Id, disk.Id) : Mount.Of(folder);
 
     public DiskSpace Measure(string folder)
     {
