@@ -398,11 +398,13 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _users.RecordRestore();
         _hasBackup = false;
         await _site.RestartAsync();
-        if (!_wasFullSinceBackup)
+        if (!_wasFullSinceBackup || !await _auditor.IsAnyBlobErasedAsync())
             return;
 
         // A full disk makes S3 erase unused blobs early, and the restored ledger lists them again. Every object must be readable now, but
         // the status recovers only after S3's grace period for those blobs.
+        _story.Tell("with erased blobs");
+        await _auditor.CheckTruthAsync();
         await _auditor.CheckReadsAsync();
         for (int step = 0; step < 3; step++)
             await _site.AdvanceClockAsync(seconds: 1200);
