@@ -61,6 +61,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private async Task RunAsync(IEnumerable<Accident> accidents)
     {
         await _site.RestartAsync();
+        await _users.StoreFirstBlobAsync();
         await _users.CreateBucketAsync();
         await _users.RunAsync();
         await _auditor.CheckRecoveryAsync();

@@ -21,6 +21,7 @@ public sealed class DiskSimulationTests
     [InlineData(8, 5, 5, Accident.Convert, Accident.DeadForDays)]
     [InlineData(9, 4, 6, Accident.Convert, Accident.Crowding, Accident.DeadForDays)]
     [InlineData(11, 4, 4, Accident.Convert, Accident.BadSectors)]
+    [InlineData(11, 4, 4, Accident.Time, Accident.Swap, Accident.Backup, Accident.Full, Accident.Full, Accident.Backup)]
     [InlineData(15, 4, 4, Accident.Convert, Accident.Crowding, Accident.DeadForWeeks, Accident.Time)]
     [InlineData(31, 10, 5, Accident.Convert, Accident.Crowding, Accident.DeadForWeeks)]
     [InlineData(
