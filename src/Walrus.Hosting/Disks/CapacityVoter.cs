@@ -104,10 +104,10 @@ internal sealed class CapacityVoter(
 
             // Folders on one file system are measured at different times, so use the lowest free space. Skip another node's folder if it
             // reports a different total size, because it may have its own quota.
-            HashSet<long> ownSizes = [.. from store in stores where store.Tenant.Node == node select store.Space.Total];
+            long[] ownSizes = [.. from store in stores where store.Tenant.Node == node select store.Space.Total];
             long free = stores.Where(store => ownSizes.Contains(store.Space.Total)).Min(static store => store.Space.Free);
             long used = stores.Sum(static store => store.Space.Slivers.GetValueOrDefault(store.Tenant.Node));
-            capacity += (free + used) / users.Count;
+            capacity += Math.Min(ownSizes.Sum(), (free + used) / users.Count);
         }
 
         return capacity / 10 * 9;

@@ -77,6 +77,22 @@ public sealed class DiskVoteTests
     }
 
     [Fact]
+    public async Task A_node_does_not_vote_for_more_than_its_quota_when_the_other_nodes_store_more()
+    {
+        const long Quota = 8 << 20;
+        await using SimulatedServer server = new();
+        SimulatedDisk[] folders = [.. server.AddDisks("a", "b", "c"), server.Hardware.Add("last", Quota)];
+        Array.ForEach(folders, static folder => folder.Pool = "pool");
+        await server.RestartAsync(folders);
+        await VoteAsync(server);
+        await server.StoreAsync(count: 12, length: 1_500_000);
+
+        await server.RestartAsync(folders);
+
+        Assert.InRange((await VoteAsync(server)).Min(), 1, Quota);
+    }
+
+    [Fact]
     public async Task Nodes_on_one_file_system_share_the_lowest_free_space_that_any_of_them_has_measured()
     {
         const long Size = 800 << 20, Lowest = 400 << 20;
