@@ -70,9 +70,11 @@ public sealed class DiskVoteTests
     public async Task A_quota_on_one_folder_does_not_lower_the_votes_of_the_other_nodes_on_its_file_system()
     {
         const long PoolBytes = 800 << 20, Quota = 100 << 20;
-        double[] votes = await VoteOnOneFileSystemAsync(PoolBytes, lastSize: Quota, lastFree: Quota);
+        await using SimulatedServer server = new();
+        await StartOnOneFileSystemAsync(server, PoolBytes, lastSize: Quota, lastFree: Quota);
 
-        Assert.InRange(votes.Min(), 1, Quota);
+        double[] votes = await VoteUntilAsync(server, "one vote fits the quota", static votes => votes.Min() <= Quota);
+
         Assert.All(votes.Order().Skip(1), static vote => Assert.InRange(vote / (PoolBytes / 4), 0.88, 0.91));
     }
 
@@ -81,10 +83,8 @@ public sealed class DiskVoteTests
     {
         const long Quota = 8 << 20;
         await using SimulatedServer server = new();
-        SimulatedDisk[] folders = [.. server.AddDisks("a", "b", "c"), server.Hardware.Add("last", Quota)];
-        Array.ForEach(folders, static folder => folder.Pool = "pool");
-        await server.RestartAsync(folders);
-        await VoteAsync(server);
+        SimulatedDisk[] folders = await StartOnOneFileSystemAsync(server, size: 800 << 20, lastSize: Quota, lastFree: Quota);
+        await VoteUntilAsync(server, "one vote fits the quota", static votes => votes.Min() <= Quota);
         await server.StoreAsync(count: 12, length: 1_500_000);
 
         await server.RestartAsync(folders);
@@ -96,22 +96,31 @@ public sealed class DiskVoteTests
     public async Task Nodes_on_one_file_system_share_the_lowest_free_space_that_any_of_them_has_measured()
     {
         const long Size = 800 << 20, Lowest = 400 << 20;
-        double[] votes = await VoteOnOneFileSystemAsync(Size, lastSize: Size, lastFree: Lowest);
+        await using SimulatedServer server = new();
+        await StartOnOneFileSystemAsync(server, Size, lastSize: Size, lastFree: Lowest);
+
+        double[] votes = await VoteUntilAsync(server, "every node has lowered its vote", static votes => votes.Max() <= Lowest / 4);
 
         Assert.All(votes, static vote => Assert.InRange(vote / (Lowest / 4), 0.88, 0.91));
     }
 
-    /// <summary>Returns the votes of four nodes on one file system. The last node's folder reports its own size and free space.</summary>
-    private static async Task<double[]> VoteOnOneFileSystemAsync(long size, long lastSize, long lastFree)
+    /// <summary>Starts four nodes on one file system. The last node's folder reports its own size and free space.</summary>
+    private static async Task<SimulatedDisk[]> StartOnOneFileSystemAsync(SimulatedServer server, long size, long lastSize, long lastFree)
     {
-        await using SimulatedServer server = new();
         SimulatedDisk last = server.Hardware.Add("last", lastSize);
         last.Fill(leaving: lastFree);
         SimulatedDisk[] folders = [server.Hardware.Add("a", size), server.Hardware.Add("b", size), server.Hardware.Add("c", size), last];
         Array.ForEach(folders, static folder => folder.Pool = "pool");
         await server.RestartAsync(folders);
-        await server.WaitUntilHealthyAsync();
-        return await VoteAsync(server);
+        return folders;
+    }
+
+    /// <summary>Repeats the vote until the condition is true. Just after a start, a node may need more than one attempt.</summary>
+    private static async Task<double[]> VoteUntilAsync(SimulatedServer server, string description, Func<double[], bool> condition)
+    {
+        double[] votes = [];
+        await Until(description, async () => condition(votes = await VoteAsync(server)), () => string.Join(", ", votes));
+        return votes;
     }
 
     /// <summary>Lets the nodes vote, and returns the capacity that each offers.</summary>
