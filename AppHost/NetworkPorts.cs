@@ -30,7 +30,7 @@ internal static class NetworkPorts
                where Uri.IsWellFormedUriString(url, UriKind.Absolute)
                select (new Uri(url).Port, name),
         ];
-        if (network is { S3Database: not null, S3Port: int s3 })
+        if (network is { Topology: not Topology.Operators, S3Port: int s3 })
             ports = ports.Append((s3, "Walrus:S3Port"));
         string[] taken = [.. ports.Where(port => IsTaken(network.Bind, port.Port)).DistinctBy(static port => port.Option)
             .Select(static port =>

@@ -25,21 +25,12 @@ internal enum Topology
 /// The network's settings. They come from the Walrus section of appsettings.json, environment variables such as <c>Walrus__Nodes</c>, or
 /// arguments such as <c>--Walrus:Nodes=…</c>.
 /// </summary>
-internal sealed record NetworkSettings
+internal sealed record NetworkSettings : ClusterSettings
 {
     private const int PortsPerOperator = 10;
 
     /// <summary>Where cluster membership and the ledger are stored.</summary>
     public required Topology Topology { get; init; }
-
-    /// <summary>The number of storage nodes. Each node runs in its own process.</summary>
-    public required int Nodes { get; init; }
-
-    /// <summary>The number of shards.</summary>
-    public required int Shards { get; init; }
-
-    /// <summary>The epoch duration. If null, a new network uses one day, and an existing network keeps its duration.</summary>
-    public required TimeSpan? Epoch { get; init; }
 
     /// <summary>The port of the publisher, the aggregator and the ledger API.</summary>
     public required int GatewayPort { get; init; }
@@ -50,20 +41,11 @@ internal sealed record NetworkSettings
     /// <summary>The S3 port, or null to use a free port.</summary>
     public int? S3Port { get; init; }
 
-    /// <summary>The name of the connection string for S3's PostgreSQL database. If null, there is no database and S3 is disabled.</summary>
-    public string? S3Database { get; init; }
+    /// <summary>Whether S3's names have a PostgreSQL database of their own, in the connection string <c>s3db</c>.</summary>
+    public bool HasS3Database { get; init; }
 
     /// <summary>The encoding of new buckets, or null for the server's default.</summary>
     public string? S3Encoding { get; init; }
-
-    /// <summary>The port of storage node 0.</summary>
-    public required int NodeBasePort { get; init; }
-
-    /// <summary>The address that all listeners bind to.</summary>
-    public required string Bind { get; init; }
-
-    /// <summary>The folder for all of the network's data. In a container, this is the volume's mount point.</summary>
-    public required string Data { get; init; }
 
     /// <summary>The server's container image, which is used for publishing.</summary>
     public required string Image { get; init; }
@@ -74,17 +56,8 @@ internal sealed record NetworkSettings
     /// <summary>Whether a published gateway accepts stores without a token.</summary>
     public bool HasOpenGateway { get; init; }
 
-    public string GenesisFile => In("genesis.bin");
-
-    public string KeysFolder => In("keys");
-
-    // Always use a forward slash, because any operating system may publish a path for a container.
-    public string In(string name) => $"{Data}/{name}";
-
     /// <summary>The number of gateways: one for each independent operator, or one for a cluster.</summary>
     public int Gateways => Topology == Topology.Operators ? Nodes : 1;
-
-    public int NodePort(int index) => NodeBasePort + index;
 
     public (int Gateway, int Dashboard) PortsOfGateway(int index) =>
         (GatewayPort + PortsPerOperator * index, DashboardPort + PortsPerOperator * index);
@@ -102,7 +75,6 @@ internal sealed record NetworkSettings
         // On Kubernetes, the chart's default applies, which allows larger blobs.
         int usualShards = isPublished && section["Target"] == "kubernetes" ? 301 : 100;
         int lastPort = 65535 - (topology == Topology.Operators ? PortsPerOperator * (nodes - 1) : 0);
-        bool hasS3Database = isPublished ? topology == Topology.Azure : builder.Configuration.GetConnectionString("s3db") is not null;
         NetworkSettings settings = new()
         {
             Topology = topology,
@@ -117,7 +89,7 @@ internal sealed record NetworkSettings
             S3Port = !isPublished && section["S3Port"] is null && section["GatewayPort"] is not null
                 ? null
                 : Number(section, "S3Port", 31417, 1, 65535),
-            S3Database = topology == Topology.Operators ? null : hasS3Database ? "s3db" : topology == Topology.Postgres ? "walrusdb" : null,
+            HasS3Database = isPublished ? topology == Topology.Azure : builder.Configuration.GetConnectionString("s3db") is not null,
             S3Encoding = EncodingOf(section),
             NodeBasePort = Number(section, "NodeBasePort", 9185, 1, 65535 - 150),
             Bind = AddressOf(section, isPublished ? "0.0.0.0" : "127.0.0.1"),

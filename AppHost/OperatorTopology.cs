@@ -14,11 +14,12 @@ internal static class OperatorTopology
             [.. Enumerable.Range(0, network.Nodes).Select(index => AddOperator(builder, network, index))];
         foreach ((int index, IResourceBuilder<ProjectResource> server) in operators.Index())
         {
+            ServerHealth.MonitorNetwork(server);
             DevelopmentCommands.AddClock(server);
-            DevelopmentCommands.AddFaults(server, index, gateway: server);
+            DevelopmentCommands.AddFaults(server, index, server.GetEndpoint("http"));
         }
 
-        QuietConsole.Prepare(builder, operators[0], whyNoS3: "the topology operators does not serve it");
+        QuietConsole.Prepare(builder, operators[0], network);
     }
 
     /// <summary>Moves each operator's keys out of the folder in which the network was founded.</summary>
@@ -50,7 +51,6 @@ internal static class OperatorTopology
             .WithArgs("--node-name", NetworkFounder.NodeName(index), "--account", NetworkFounder.GatewayName(index))
             .WithArgs("--node-port", $"{node}", "--gateway-port", $"{gateway}", "--dashboard-port", $"{dashboard}")
             .WithHttpEndpoint(gateway, gateway, isProxied: false)
-            .WithHttpHealthCheck("/health")
             .WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = ($"{url.Url}/v1/ledger/info", "Ledger"))
             .WithHttpEndpoint(dashboard, dashboard, "dashboard", isProxied: false)
             .WithUrlForEndpoint("dashboard", static url => (url.Url, url.DisplayText) = ($"{url.Url}/consensus", "Consensus"));

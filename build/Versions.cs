@@ -10,7 +10,7 @@ internal static class Versions
     /// <summary>The files that repeat the version because they are used without a build, each with a pattern that finds it.</summary>
     private static readonly (string File, string Pattern)[] Copies =
     [
-        ("CHANGELOG.md", @"\A# Changelog\s+## (\S+)"),
+        ("CHANGELOG.md", @"(?s)\A# Changelog\s+(?:## Unreleased\s.*?\n)?## (\S+)"),
         ("aspire-manifest.json", @"""walrus-server:([^""]+)"""),
         ("deploy/helm/walrus/Chart.yaml", @"(?m)^(?:version|appVersion): (\S+)"),
         ("deploy/kubernetes/kustomization.yaml", @"newTag: (\S+)"),

@@ -113,6 +113,7 @@ public static class AspireWalrusExtensions
     {
         public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
         {
+            using UntracedScope untraced = new();
             using HttpResponseMessage answer =
                 await gateway.GetAsync("/health", HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
             return answer.IsSuccessStatusCode

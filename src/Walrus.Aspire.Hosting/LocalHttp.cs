@@ -1,7 +1,35 @@
+using System.Diagnostics;
+using Walrus.Client.Http;
+
 namespace Aspire.Hosting;
 
-/// <summary>An HTTP client for the application's own resources. It bypasses proxies, which could not reach them.</summary>
+/// <summary>
+/// Sends the requests with which the AppHost polls the application's own resources. They bypass proxies, which could not reach those
+/// resources, and ask not to be traced.
+/// </summary>
 internal static class LocalHttp
 {
-    public static HttpClient Client { get; } = new(new SocketsHttpHandler { UseProxy = false });
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
+    private static readonly HttpClient Client = new(HttpHandlers.CreateDirect()) { Timeout = Timeout };
+
+    /// <exception cref="HttpRequestException">The server cannot be reached, or does not respond in time.</exception>
+    public static async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        request.Headers.Add("traceparent", $"00-{ActivityTraceId.CreateRandom()}-{ActivitySpanId.CreateRandom()}-00");
+        try
+        {
+            return await Client.SendAsync(request, cancellationToken);
+        }
+        catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new HttpRequestException($"{request.RequestUri} is not responding.", exception);
+        }
+    }
+
+    /// <inheritdoc cref="SendAsync"/>
+    public static async Task<HttpResponseMessage> GetAsync(string url, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, url);
+        return await SendAsync(request, cancellationToken);
+    }
 }

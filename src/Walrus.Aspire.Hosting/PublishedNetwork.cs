@@ -16,25 +16,31 @@ internal static class PublishedNetwork
 
     public static IResourceBuilder<WalrusResource> AsContainer(IResourceBuilder<WalrusResource> walrus)
     {
-        string name = walrus.Resource.Name;
-        ContainerResource container = null!;
-        walrus.PublishAsDockerFile(published => container = published.WithVolume($"{name}-data", DataFolder).Resource);
-        walrus.ApplicationBuilder.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
-        {
-            // A volume that the user added replaces the default volume.
-            foreach (ContainerMountAnnotation replaced in ListDataMounts(container).SkipLast(1))
-                container.Annotations.Remove(replaced);
-            return Task.CompletedTask;
-        });
-        walrus.WithPipelineStepFactory(
-            $"check-{name}", step => WarnAsync(walrus.Resource, container, step),
-            requiredBy: [WellKnownPipelineSteps.Publish, WellKnownPipelineSteps.Deploy, "publish-manifest"]);
+        ContainerResource container = AsContainerWithVolume(walrus);
+        AddCheck(walrus, $"check-{container.Name}", step => WarnOfAccessAsync(walrus.Resource, container, step));
         // The container that replaces an executable has no connection string of its own.
         return walrus.WithManifestPublishingCallback(async manifest =>
         {
             await manifest.WriteContainerAsync(container).ConfigureAwait(false);
             manifest.WriteConnectionString(walrus.Resource);
         });
+    }
+
+    /// <summary>Publishes one server process. This removes the arguments that it has so far.</summary>
+    public static ContainerResource AsContainerWithVolume(IResourceBuilder<ExecutableResource> server)
+    {
+        string name = server.Resource.Name;
+        ContainerResource container = null!;
+        server.PublishAsDockerFile(published => container = published.WithVolume($"{name}-data", DataFolder).Resource);
+        server.ApplicationBuilder.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
+        {
+            // A volume that the user added replaces the default volume.
+            foreach (ContainerMountAnnotation replaced in ListDataMounts(container).SkipLast(1))
+                container.Annotations.Remove(replaced);
+            return Task.CompletedTask;
+        });
+        AddCheck(server, $"check-volume-{name}", step => WarnOfVolumeAsync(container, step));
+        return container;
     }
 
     /// <summary>Replaces a resource in the model with a parameter of the same name, and returns that parameter's value.</summary>
@@ -53,18 +59,27 @@ internal static class PublishedNetwork
     public static bool IsExternal(IResource resource, string endpoint) =>
         resource.Annotations.OfType<EndpointAnnotation>().Any(candidate => candidate.Name == endpoint && candidate.IsExternal);
 
-    private static async Task WarnAsync(WalrusResource walrus, ContainerResource container, PipelineStepContext step)
+    private static void AddCheck(IResourceBuilder<IResource> server, string name, Func<PipelineStepContext, Task> check) =>
+        server.WithPipelineStepFactory(
+            name, check, requiredBy: [WellKnownPipelineSteps.Publish, WellKnownPipelineSteps.Deploy, "publish-manifest"]);
+
+    private static Task WarnOfVolumeAsync(ContainerResource container, PipelineStepContext step)
     {
         if (ListDataMounts(container) is [.., { Type: ContainerMountType.Volume } volume] && !IsPersistent(container, volume, step.Model))
         {
-            Warn($"'{container.Name}' has no persistent volume. On Kubernetes, a replaced pod would lose all its data. "
+            Warn(step, $"'{container.Name}' has no persistent volume. On Kubernetes, a replaced pod would lose all its data. "
                 + $"Add .WithPersistentVolume(kubernetes.AddPersistentVolume(\"{volume.Source}\")). "
                 + "Azure Container Apps is not supported.");
         }
 
+        return Task.CompletedTask;
+    }
+
+    private static async Task WarnOfAccessAsync(WalrusResource walrus, ContainerResource container, PipelineStepContext step)
+    {
         if (IsExternal(container, "http") && !await RequiresTokensAsync(container, step).ConfigureAwait(false))
         {
-            Warn($"The gateway of '{container.Name}' is external, and pays for anyone's stores. "
+            Warn(step, $"The gateway of '{container.Name}' is external, and pays for anyone's stores. "
                 + "Set Walrus__JwtDecodeSecret to require tokens, or make only the endpoint 's3' external.");
         }
 
@@ -72,16 +87,16 @@ internal static class PublishedNetwork
         {
             foreach (IResource service in step.Model.Resources.Where(resource => References(resource, bucket)))
             {
-                Warn($"'{service.Name}' receives the root key of '{walrus.Name}', which can delete every bucket. "
+                Warn(step, $"'{service.Name}' receives the root key of '{walrus.Name}', which can delete every bucket. "
                     + $"Add .WithOwnKey() to the bucket '{bucket.Name}'.");
             }
         }
+    }
 
-        void Warn(string message)
-        {
-            step.ReportingStep.Log(LogLevel.Warning, message);
-            step.Summary.Add("Warning", message);
-        }
+    private static void Warn(PipelineStepContext step, string message)
+    {
+        step.ReportingStep.Log(LogLevel.Warning, message);
+        step.Summary.Add("Warning", message);
     }
 
     private static bool References(IResource service, IResource bucket) => service.Annotations.OfType<ResourceRelationshipAnnotation>()

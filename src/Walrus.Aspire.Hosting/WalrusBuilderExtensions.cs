@@ -1,6 +1,3 @@
-using System.Globalization;
-using System.Net.Http.Json;
-using System.Net.NetworkInformation;
 using System.Reflection;
 using Aspire.Hosting.ApplicationModel;
 
@@ -11,13 +8,9 @@ public static partial class WalrusBuilderExtensions
 {
     private const int ContainerGatewayPort = 31415, ContainerDashboardPort = 31416, ContainerS3Port = 31417, MaxNodes = 150;
 
-    // Nodes need consecutive ports, which Aspire cannot allocate. This range is below Aspire's range and the ephemeral ports.
-    private const int FirstNodePort = 6_700, NodePortCount = 1_100;
-    private static int _nodePortOffset = Random.Shared.Next(NodePortCount);
-
     /// <summary>
     /// Adds a network of ten storage nodes that keeps its data in memory. It runs as one process and needs no container engine. When
-    /// published, it becomes a container with a volume.
+    /// published, it becomes a container with a volume. <see cref="AsCluster"/> gives each node its own process.
     /// </summary>
     /// <param name="name">The name of the resource and of its connection string.</param>
     /// <param name="accessKey">The id of the S3 root key, or null to generate one.</param>
@@ -46,10 +39,17 @@ public static partial class WalrusBuilderExtensions
             .WithHttpEndpoint(null, isPublished ? ContainerS3Port : null, "s3", "Walrus__S3Port", isProxied: false)
             .WithUrlForEndpoint("s3", static url => url.DisplayText = "S3")
             .WithUrlForEndpoint("dashboard", static url => url.DisplayText = "Walrus dashboard")
-            .WithHttpHealthCheck("/health", endpointName: "http")
+            .WithIconName("DatabaseMultiple")
             .WithEnvironment(context => Configure(context, resource))
             .WithOtlpExporter();
-        return isPublished ? PublishedNetwork.AsContainer(walrus) : AddCommands(walrus.WithArgs(server));
+        if (isPublished)
+            return PublishedNetwork.AsContainer(walrus);
+
+        resource.Health = ServerHealth.MonitorNetwork(walrus);
+        DevelopmentCommands.AddNodeSwitches(walrus);
+        DevelopmentCommands.AddClock(walrus);
+        builder.Eventing.Subscribe<BeforeStartEvent>((_, _) => RefuseFolderOfClusterAsync(resource));
+        return walrus.WithArgs(server);
     }
 
     /// <summary>Adds a network with its gateway on this port, and a generated key for S3.</summary>
@@ -62,13 +62,14 @@ public static partial class WalrusBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
-        builder.Resource.Data = Path.GetFullPath(path, builder.ApplicationBuilder.AppHostDirectory);
+        builder.Resource.DataFolder = Path.GetFullPath(path, builder.ApplicationBuilder.AppHostDirectory);
         return builder;
     }
 
     /// <summary>
     /// Sets the number of storage nodes (1 to 150) and shards (4 to 1000). With a data folder, neither can change after the first start.
     /// </summary>
+    /// <exception cref="InvalidOperationException">The network is already a cluster with another number of nodes.</exception>
     public static IResourceBuilder<WalrusResource> WithNodes(this IResourceBuilder<WalrusResource> builder, int nodes, int shards = 100)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -76,7 +77,10 @@ public static partial class WalrusBuilderExtensions
         ArgumentOutOfRangeException.ThrowIfGreaterThan(shards, 1000);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(nodes, Math.Min(shards, MaxNodes));
-        (builder.Resource.Nodes, builder.Resource.Shards) = (nodes, shards);
+        if (builder.Resource is { Cluster: not null } cluster && cluster.Nodes != nodes)
+            throw new InvalidOperationException($"'{cluster.Name}' already has {cluster.Nodes} nodes. Call WithNodes before AsCluster.");
+
+        (builder.Resource.ChosenNodes, builder.Resource.Shards) = (nodes, shards);
         return builder;
     }
 
@@ -90,6 +94,7 @@ public static partial class WalrusBuilderExtensions
         if (!application.ExecutionContext.IsPublishMode)
             return builder;
         builder.Resource.Existing ??= PublishedNetwork.AsConnectionString(application, builder.Resource);
+        builder.Resource.Cluster?.Withdraw();
         foreach (WalrusBucketResource bucket in builder.Resource.Buckets)
             bucket.Existing ??= PublishedNetwork.AsConnectionString(application, bucket);
         return builder;
@@ -117,81 +122,42 @@ public static partial class WalrusBuilderExtensions
             : throw new DistributedApplicationException($"The Walrus server '{path}' does not exist. Restore and build the AppHost again.");
     }
 
+    private static Task RefuseFolderOfClusterAsync(WalrusResource resource) =>
+        resource is { Cluster: null, DataFolder: { } folder } && ClusterFolder.HoldsCluster(folder)
+            ? throw new DistributedApplicationException(
+                $"The folder '{folder}' of '{resource.Name}' has a cluster. Call AsCluster, or use another folder.")
+            : Task.CompletedTask;
+
     // Use environment variables instead of arguments, so that a later WithEnvironment call can override them.
     private static void Configure(EnvironmentCallbackContext context, WalrusResource resource)
     {
         Dictionary<string, object> variables = context.EnvironmentVariables;
-        variables["Walrus__Nodes"] = Text(resource.Nodes);
-        variables["Walrus__Shards"] = Text(resource.Shards);
+        bool isPublished = context.ExecutionContext.IsPublishMode;
+        variables["Walrus__Nodes"] = $"{resource.Nodes}";
+        variables["Walrus__Shards"] = $"{resource.Shards}";
         (variables["Walrus__S3AccessKey"], variables["Walrus__S3SecretKey"]) = resource.RootKey!.Value;
         if (resource.Buckets.Count > 0)
-            variables["Walrus__S3Buckets"] = DeclareBuckets(resource.Buckets);
+            variables["Walrus__S3Buckets"] = DeclareBuckets(resource.Buckets, isPublished);
         DeclareKeys(variables, resource.Buckets);
         DeclareWebhooks(variables, resource.Buckets);
-        if (context.ExecutionContext.IsRunMode)
-        {
-            (variables["Walrus__Data"], variables["Walrus__NodeBasePort"]) = (resource.Data, Text(FindNodePorts(resource.Nodes)));
-            return;
-        }
-
-        variables["Walrus__Data"] = PublishedNetwork.DataFolder;
-        variables["Walrus__Bind"] = "0.0.0.0";
-        variables["Walrus__Dev"] = "false";
-        if (PublishedNetwork.IsExternal(resource, "dashboard"))
+        if (resource.Cluster is null)
+            ConfigureOneProcess(variables, resource, isPublished);
+        if (isPublished && PublishedNetwork.IsExternal(resource, "dashboard"))
             variables["Walrus__DashboardSignIn"] = "true";
     }
 
-    private static int FindNodePorts(int count)
+    private static void ConfigureOneProcess(Dictionary<string, object> variables, WalrusResource resource, bool isPublished)
     {
-        HashSet<int> taken =
-            [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(static listener => listener.Port)];
-        for (int tried = 0; tried < NodePortCount; tried += count)
+        if (isPublished)
         {
-            int first = FirstNodePort + (Interlocked.Add(ref _nodePortOffset, count) - count) % NodePortCount;
-            if (!taken.Overlaps(Enumerable.Range(first, count)))
-                return first;
+            variables["Walrus__Data"] = PublishedNetwork.DataFolder;
+            variables["Walrus__Bind"] = "0.0.0.0";
+            variables["Walrus__Dev"] = "false";
         }
-
-        throw new DistributedApplicationException(
-            $"The storage nodes need {count} consecutive free ports between {FirstNodePort} and {FirstNodePort + NodePortCount}.");
+        else
+        {
+            variables["Walrus__Data"] = resource.DataFolder ?? "memory";
+            variables["Walrus__NodeBasePort"] = $"{NodePorts.Find(resource.Nodes)}";
+        }
     }
-
-    private static IResourceBuilder<WalrusResource> AddCommands(IResourceBuilder<WalrusResource> walrus) => walrus
-        .WithHttpCommand("/dev/v1/nodes", "Stop a node", "http", "stop-node", new()
-        {
-            Description = "Stops the first storage node that is running.",
-            IconName = "PlugDisconnected",
-            PrepareRequest = static context => SelectNodeAsync(context, "running", "stop"),
-        })
-        .WithHttpCommand("/dev/v1/nodes", "Start a node", "http", "start-node", new()
-        {
-            Description = "Starts the first storage node that is stopped.",
-            IconName = "PlugConnected",
-            PrepareRequest = static context => SelectNodeAsync(context, "stopped", "start"),
-        })
-        .WithHttpCommand("/dev/v1/clock/advance", "Next epoch", "http", "next-epoch", new()
-        {
-            Description = "Moves the network's clock to the next epoch.",
-            IconName = "FastForward",
-            PrepareRequest = static context =>
-            {
-                context.Request.Content = JsonContent.Create(new { epochs = 1 });
-                return Task.CompletedTask;
-            },
-        });
-
-    private static async Task SelectNodeAsync(HttpCommandRequestContext context, string state, string action)
-    {
-        Uri list = context.Request.RequestUri!;
-        NodeList? listed = await context.HttpClient.GetFromJsonAsync<NodeList>(list, context.CancellationToken).ConfigureAwait(false);
-        ListedNode node = listed?.Nodes.FirstOrDefault(candidate => candidate.State == state)
-            ?? throw new InvalidOperationException($"No storage node is {state}.");
-        context.Request.RequestUri = new Uri($"{list}/{node.Index}/{action}");
-    }
-
-    private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
-
-    private sealed record NodeList(ListedNode[] Nodes);
-
-    private sealed record ListedNode(int Index, string State);
 }

@@ -1,6 +1,8 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>A Walrus network in one process: storage nodes, ledger, gateway, S3 and dashboard.</summary>
+/// <summary>
+/// A Walrus network: storage nodes, ledger, gateway, S3 and dashboard. It is one process, or the gateway of a cluster of processes.
+/// </summary>
 /// <param name="name">The name of the resource.</param>
 /// <param name="workingDirectory">The directory that contains the server.</param>
 public sealed class WalrusResource([ResourceName] string name, string workingDirectory)
@@ -25,9 +27,29 @@ public sealed class WalrusResource([ResourceName] string name, string workingDir
 
     internal List<WalrusBucketResource> Buckets { get; } = [];
 
-    internal int Nodes { get; set; } = 10;
+    internal WalrusCluster? Cluster { get; set; }
+
+    /// <summary>The monitor of the network's status, or null while the application is published.</summary>
+    internal HealthMonitor? Health { get; set; }
+
+    internal int? ChosenNodes { get; set; }
+
+    internal int Nodes => ChosenNodes ?? 10;
 
     internal int Shards { get; set; } = 100;
 
-    internal string Data { get; set; } = "memory";
+    /// <summary>The folder that keeps the network between runs, or null if it lasts for one run.</summary>
+    internal string? DataFolder { get; set; }
+
+    // The connection string of an existing network is known only to the deployment, so it cannot be taken apart here.
+    IEnumerable<KeyValuePair<string, ReferenceExpression>> IResourceWithConnectionString.GetConnectionProperties() =>
+        Existing is null ? Describe(PrimaryEndpoint) : [];
+
+    /// <summary>Returns the connection properties of an endpoint, with the names that Aspire's own integrations use.</summary>
+    internal static KeyValuePair<string, ReferenceExpression>[] Describe(EndpointReference endpoint) =>
+    [
+        new("Host", ReferenceExpression.Create($"{endpoint.Property(EndpointProperty.Host)}")),
+        new("Port", ReferenceExpression.Create($"{endpoint.Property(EndpointProperty.Port)}")),
+        new("Uri", ReferenceExpression.Create($"{endpoint.Property(EndpointProperty.Url)}")),
+    ];
 }

@@ -1,5 +1,4 @@
 using System.Net.Http.Json;
-using System.Reflection;
 using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
@@ -25,7 +24,7 @@ public sealed class AddAnvilTests : IDisposable
     [Fact]
     public void AddAnvil_throws_with_install_instructions_if_anvil_is_missing()
     {
-        IDistributedApplicationBuilder builder = CreateBuilder();
+        IDistributedApplicationBuilder builder = UserApplication.CreateBuilder(_folder.Path);
         builder.Configuration["PATH"] = builder.Configuration["HOME"] = _folder.Path;
 
         var missing = Assert.Throws<DistributedApplicationException>(() => builder.AddWalrus("storage").AddAnvil("chain"));
@@ -81,21 +80,12 @@ public sealed class AddAnvilTests : IDisposable
         Assert.Equal($"{(await gateway.GetFromJsonAsync<JsonNode>("/v1/ledger/info"))!["networkId"]}", await NetworkOfClientAsync(chain));
     });
 
-    private static string? ToolOfAppHost(string key) =>
-        typeof(Projects.AppHost).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(item => item.Key == key).Value;
-
-    private IDistributedApplicationBuilder CreateBuilder() => DistributedApplication.CreateBuilder(
-        new DistributedApplicationOptions { DisableDashboard = true, ProjectDirectory = _folder.Path });
-
     private async Task RunAsync(
         Action<IResourceBuilder<WalrusResource>> configure, Func<DistributedApplication, Dictionary<string, string>, Task> use)
     {
-        IDistributedApplicationBuilder builder = CreateBuilder();
+        IDistributedApplicationBuilder builder = UserApplication.CreateBuilder(_folder.Path);
         string tools = Path.Combine(Repository.Root, "contracts", "node_modules", "@foundry-rs");
         builder.Configuration["PATH"] = Path.Combine(Directory.GetDirectories(tools, "anvil-*")[0], "bin");
-        builder.Configuration["DcpPublisher:CliPath"] = ToolOfAppHost("dcpclipath");
-        builder.Configuration["DcpPublisher:DashboardPath"] = ToolOfAppHost("aspiredashboardpath");
-        builder.Configuration["Aspire:Store:Path"] = _folder.Path;
         IResourceBuilder<WalrusResource> storage = builder.AddWalrus("storage").WithNodes(4, shards: 10);
         configure(storage);
         WalrusChainResource chain = storage.AddAnvil("chain").Resource;

@@ -2,23 +2,13 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using Aspire.Hosting.Pipelines;
 using Walrus.Client.S3;
-
-#pragma warning disable ASPIREPIPELINES001 // The warnings are in the summary of the pipeline.
 
 namespace Walrus.AppHost.Tests;
 
 /// <summary>Tests the model of the Walrus resource for other applications. The package tests cover running it.</summary>
-public sealed class AddWalrusTests : IDisposable
+public sealed class AddWalrusTests : PublishingTest
 {
-    private readonly TemporaryFolder _folder = new();
-    private PipelineSummary _summary = new();
-
-    private IEnumerable<string> Warnings => _summary.Items.Where(item => item.Key == "Warning").Select(item => item.Value);
-
-    public void Dispose() => _folder.Dispose();
-
     [Fact]
     [Suite(Suite.Deployments)]
     public async Task The_network_is_published_as_a_container_with_a_data_volume()
@@ -39,7 +29,7 @@ public sealed class AddWalrusTests : IDisposable
         ServerPorts ports = ServerPorts.Find();
         Dictionary<string, string> local = new()
         {
-            [(string)Assert.Single(container["volumes"]!.AsArray())!["target"]!] = Path.Combine(_folder.Path, "volume"),
+            [(string)Assert.Single(container["volumes"]!.AsArray())!["target"]!] = Path.Combine(Folder, "volume"),
             ["0.0.0.0"] = "127.0.0.1",
             ["{storage.bindings.http.targetPort}"] = $"{ports.Gateway}",
             ["{storage.bindings.dashboard.targetPort}"] = $"{FreePorts.Take()}",
@@ -48,7 +38,7 @@ public sealed class AddWalrusTests : IDisposable
         };
         Dictionary<string, string> environment =
             container["env"]!.AsObject().ToDictionary(item => item.Key, item => local.GetValueOrDefault($"{item.Value}", $"{item.Value}"));
-        Assert.StartsWith(_folder.Path, environment["Walrus__Data"], StringComparison.Ordinal);
+        Assert.StartsWith(Folder, environment["Walrus__Data"], StringComparison.Ordinal);
         await using ServerProcessHandle server =
             await ServerProcessHandle.StartAsync(["--node-base-port", $"{ports.NodeBase}"], environment, ports.Gateway);
         using WalrusClient walrus = new(server.Gateway);
@@ -74,7 +64,7 @@ public sealed class AddWalrusTests : IDisposable
         environment.Remove("Walrus__S3Port");
         string[] options = ["--roles", "node,gateway,s3", "--s3-port", $"{s3Port}"];
         await using ServerProcessHandle server = await ServerProcessHandle.StartAsync(
-            ServerProcessHandle.Arguments(ports, Path.Combine(_folder.Path, "data"), options), environment, ports.Gateway);
+            ServerProcessHandle.Arguments(ports, Path.Combine(Folder, "data"), options), environment, ports.Gateway);
         using HttpClient http = new();
 
         foreach (string own in buckets)
@@ -137,6 +127,33 @@ public sealed class AddWalrusTests : IDisposable
     }
 
     [Fact]
+    public async Task Services_get_the_connection_properties_of_networks_and_buckets()
+    {
+        JsonNode resources = await PublishAsync(storage =>
+            storage.ApplicationBuilder.AddContainer("web", "web").WithReference(storage.AddBucket("my-photos", "photos").WithOwnKey()));
+
+        Assert.Equal(
+            [
+                "STORAGE_HOST={storage.bindings.http.host}", "STORAGE_PORT={storage.bindings.http.port}",
+                "STORAGE_URI={storage.bindings.http.url}",
+            ],
+            PropertiesOf("service"));
+        Assert.Equal(
+            [
+                "MY_PHOTOS_HOST={storage.bindings.s3.host}", "MY_PHOTOS_PORT={storage.bindings.s3.port}",
+                "MY_PHOTOS_URI={storage.bindings.s3.url}", "MY_PHOTOS_BUCKETNAME=photos",
+                "MY_PHOTOS_ACCESSKEY={my-photos-access-key.value}", "MY_PHOTOS_SECRETKEY={my-photos-secret-key.value}",
+                "MY_PHOTOS_REGION=us-east-1",
+            ],
+            PropertiesOf("web"));
+
+        IEnumerable<string> PropertiesOf(string service) =>
+            from variable in resources[service]!["env"]!.AsObject()
+            where !variable.Key.StartsWith("ConnectionStrings", StringComparison.Ordinal)
+            select $"{variable.Key}={variable.Value}";
+    }
+
+    [Fact]
     public async Task Webhooks_are_passed_to_the_server_with_their_tokens()
     {
         JsonNode variables = (await PublishAsync(storage =>
@@ -172,6 +189,7 @@ public sealed class AddWalrusTests : IDisposable
                 [.. storage.Resource.ConnectionStringExpression.ValueProviders, .. bucket.ConnectionStringExpression.ValueProviders]);
         });
         Assert.Empty(Warnings);
+        Assert.Equal("ConnectionStrings__storage", Assert.Single(resources["service"]!["env"]!.AsObject()).Key);
         Assert.Equal("{storage.value}", (string?)resources["storage"]!["connectionString"]);
         Assert.All(["storage", "before", "after"], name => Assert.Equal("parameter.v0", (string?)resources[name]!["type"]));
     }
@@ -271,20 +289,6 @@ public sealed class AddWalrusTests : IDisposable
         Assert.All(
             ["", "app.example", "https://app.example/page", "https://a,b", "https://a+public", "https://*.*"],
             text => Assert.Throws<ArgumentException>("origin", () => bucket.WithCors(text)));
-    }
-
-    private async Task<JsonNode> PublishAsync(Action<IResourceBuilder<WalrusResource>> configure)
-    {
-        string file = Path.Combine(_folder.Path, "manifest.json");
-        IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(["--publisher", "manifest", "--output-path", file]);
-        IResourceBuilder<WalrusResource> storage = builder.AddWalrus("storage");
-        configure(storage);
-        builder.AddContainer("service", "service").WithReference(storage).WaitFor(storage);
-        builder.Pipeline.AddStep("read-summary", step => Task.FromResult(_summary = step.Summary), requiredBy: "publish-manifest");
-        await builder.Build().RunAsync();
-        string manifest = await File.ReadAllTextAsync(file);
-        TestContext.Current.TestOutputHelper!.WriteLine(manifest);
-        return JsonNode.Parse(manifest)!["resources"]!;
     }
 
     private sealed class PersistentVolume(string name) : Resource(name);

@@ -2,7 +2,6 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Walrus.AppHost.Tests;
 
@@ -14,6 +13,9 @@ internal sealed class AspireNetwork : IAsyncDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly CancellationTokenSource _limit = new(Limit);
     private DistributedApplication? _application;
+
+    /// <summary>The gateway's data folder.</summary>
+    public string GatewayFolder => Path.Combine(_folder.Path, "gateway");
 
     /// <summary>A client for the gateway endpoint that Aspire exposes.</summary>
     public HttpClient Gateway { get; private set; } = null!;
@@ -78,8 +80,6 @@ internal sealed class AspireNetwork : IAsyncDisposable
         ];
         IDistributedApplicationTestingBuilder builder =
             await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>(settings, _limit.Token);
-        // Otherwise each health check of a process that has not started yet would log a long error.
-        builder.Services.AddLogging(static logging => logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None));
         _application = await builder.BuildAsync(_limit.Token);
         await _application.StartAsync(_limit.Token);
         Gateway = await ConnectAsync(topology == Topology.Operators ? "operator-0" : "gateway");

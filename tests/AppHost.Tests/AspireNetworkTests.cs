@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using Walrus.Testing;
 
@@ -7,6 +8,20 @@ namespace Walrus.AppHost.Tests;
 [Suite(Suite.Deployments)]
 public sealed class AspireNetworkTests
 {
+    [Fact]
+    public async Task Without_settings_the_network_is_healthy_and_serves_S3()
+    {
+        await using AspireNetwork network = await AspireNetwork.StartAsync();
+        S3Probe s3 = new(network.GatewayFolder);
+        string text = new('x', 100_000);
+
+        await s3.SendAsync(HttpMethod.Put, "/photos");
+        await s3.SendAsync(HttpMethod.Put, "/photos/large", Encoding.ASCII.GetBytes(text));
+
+        Assert.Equal(text, await s3.SendAsync(HttpMethod.Get, "/photos/large"));
+        Assert.Equal("Healthy", await network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative)));
+    }
+
     [Fact]
     public async Task A_blob_stays_readable_when_a_node_is_stopped_or_loses_its_disk()
     {

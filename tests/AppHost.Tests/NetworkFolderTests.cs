@@ -48,16 +48,13 @@ public sealed class NetworkFolderTests : IDisposable
     }
 
     [Fact]
-    public void A_missing_bucket_key_is_created_once()
+    public void A_lost_bucket_key_is_not_replaced()
     {
-        NetworkSettings network = Settings with { S3Database = "s3db" };
-        string file = Path.Combine(network.KeysFolder, "buckets.key");
-        NetworkFolder.Prepare(network);
+        string file = Path.Combine(Settings.KeysFolder, "buckets.key");
+        NetworkFolder.Prepare(Settings);
         File.Delete(file);
-        NetworkFolder.Prepare(network);
-        string key = File.ReadAllText(file);
-        NetworkFolder.Prepare(network);
-        Assert.Equal(key, File.ReadAllText(file));
+        NetworkFolder.Prepare(Settings);
+        Assert.False(File.Exists(file));
     }
 
     [Fact]

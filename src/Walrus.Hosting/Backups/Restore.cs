@@ -154,7 +154,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         if (parts.HasFlag(BackupParts.Ledger) && _store is null)
             throw Refuse("There is no place for the ledger. Use --journal local, postgres or azure, without --ledger.");
         if (parts.HasFlag(BackupParts.Names) && catalog is null)
-            throw Refuse($"There is no place for S3's names. Set ConnectionStrings__{ServerOptions.S3Name}.");
+            throw Refuse($"There is no place for S3's names. Set ConnectionStrings__{ServerOptions.S3Name}, or add --roles gateway,s3.");
         if (parts.HasFlag(BackupParts.Names) && Manifest.Names?.Version > CatalogSchema.Version)
             throw Refuse("The backup's names were written by a newer release. Use that one.");
         return parts;

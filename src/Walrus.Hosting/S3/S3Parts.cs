@@ -41,9 +41,11 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
     {
         bool isTemporary = options is { Journal: StorageKind.Memory, Ledger: null };
         string? postgres = isTemporary ? null : PostgresOf(options);
-        if (postgres is null && !isTemporary && (options.IsCluster || options.DataFolder is null))
-            return Off($"{(options.IsCluster ? "a cluster" : "a process without a data folder")} needs PostgreSQL for its names; "
-                + $"set ConnectionStrings:{ServerOptions.S3Name}");
+        if (postgres is null && !isTemporary && options.DataFolder is null)
+            return Off($"a process without a data folder needs PostgreSQL for its names; set ConnectionStrings:{ServerOptions.S3Name}");
+        if (postgres is null && !isTemporary && !KeepsNamesLocally(options))
+            return Off($"a cluster needs PostgreSQL for its names; set ConnectionStrings:{ServerOptions.S3Name}, "
+                + "or give only one process --roles gateway,s3");
         if (!isTemporary && keys.BucketsFile is null && !keys.Derives)
             return Off("its key would be lost with this process; name a folder with --keys");
 
@@ -94,7 +96,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
     public static CatalogBackup? OpenCatalog(ServerOptions options) => PostgresOf(options) switch
     {
         { } postgres => CatalogBackup.ForPostgres(postgres),
-        _ when options is { IsCluster: false, DataFolder: { } data } => CatalogBackup.ForSqlite(Path.Combine(data, "s3")),
+        _ when options.DataFolder is { } data && KeepsNamesLocally(options) => CatalogBackup.ForSqlite(Path.Combine(data, "s3")),
         _ => null,
     };
 
@@ -106,4 +108,12 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
         StorageFactory.Connect(ServerOptions.S3Name, () => new NpgsqlConnectionStringBuilder(own));
         return own;
     }
+
+    /// <summary>
+    /// Returns whether S3's names may be in the data folder. Only one process of a cluster can have them, and <c>CatalogFence</c> stops any
+    /// other. The default roles therefore do not start a new database in a cluster.
+    /// </summary>
+    private static bool KeepsNamesLocally(ServerOptions options) => !options.IsCluster
+        || (options.Roles != ServerRoles.All && options.Roles.HasFlag(ServerRoles.S3))
+        || File.Exists(Path.Combine(options.DataFolder!, "s3", "names.db"));
 }

@@ -16,7 +16,8 @@ internal static class Layers
         ["Walrus.Client"] = ["Walrus.Ledger"],
         ["Walrus.Sdk"] = ["Walrus.Client"],
         ["Walrus.Aspire.Client"] = ["Walrus.Sdk"],
-        ["Walrus.Aspire.Hosting"] = [],
+        ["Walrus.Aspire.Hosting"] = ["Walrus.Client"],
+        ["Walrus.Aspire.S3"] = ["Walrus.Aspire.Client"],
         ["Walrus.Cli"] = ["Walrus.Sdk", "Walrus.Evm", "Walrus.Storage.Embedded", "Walrus.Storage.Postgres"],
         ["Walrus.Evm"] = ["Walrus.Client"],
         ["Walrus.Keeper"] = ["Walrus.Gateway", "Walrus.Evm"],
@@ -39,7 +40,7 @@ internal static class Layers
         ["Walrus.Server.Azure"] = ["Walrus.Hosting"],
         ["Walrus.Testing"] = ["Walrus.Hosting", "Walrus.Sdk"],
         ["Pack"] = [],
-        ["AppHost"] = ["Walrus.Server", "Walrus.Client"],
+        ["AppHost"] = ["Walrus.Server", "Walrus.Aspire.Hosting"],
     };
 
     /// <summary>The executable projects. Only AppHost and tests, which start them, may reference them.</summary>

@@ -11,8 +11,6 @@ public sealed partial class WordingTests
     private static readonly string[] HandlerMakers =
     [
         "src/Walrus.Client/Http/HttpHandlers.cs",
-        // This project references no other project, so it cannot use HttpHandlers.
-        "src/Walrus.Aspire.Hosting/LocalHttp.cs",
         // The warm-up uses in-memory connections.
         "src/Walrus.Hosting/Process/WarmUp.cs",
     ];

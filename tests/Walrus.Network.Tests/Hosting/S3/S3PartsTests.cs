@@ -27,13 +27,26 @@ public sealed class S3PartsTests : IDisposable
     }
 
     [Fact]
-    public void S3_is_unavailable_in_a_cluster_without_PostgreSQL()
+    public void In_a_cluster_without_PostgreSQL_the_default_roles_do_not_start_S3()
     {
         ServerOptions cluster = Parse("Roles=all") with { IsCluster = true };
 
         Assert.Contains("needs PostgreSQL", FindObstacle(cluster), StringComparison.Ordinal);
-        Assert.Throws<OptionException>(() => FindObstacle(cluster with { Roles = ServerRoles.S3 }));
+        Assert.Null(S3Parts.OpenCatalog(cluster));
         Assert.Null(FindObstacle(cluster with { S3Connection = "Host=127.0.0.1" }));
+    }
+
+    [Fact]
+    public void A_gateway_of_a_cluster_may_keep_the_names_in_its_data_folder()
+    {
+        ServerOptions gateway = Parse("Roles=gateway,s3") with { IsCluster = true };
+
+        Assert.Null(FindObstacle(gateway));
+        Assert.Throws<OptionException>(() => FindObstacle(gateway with { Roles = ServerRoles.S3, DataFolder = null }));
+
+        // A backup finds these names without the roles.
+        File.Create(Path.Combine(Directory.CreateDirectory(Path.Combine(_data, "s3")).FullName, "names.db")).Dispose();
+        Assert.Equal(S3Parts.OpenCatalog(gateway)!.Place, S3Parts.OpenCatalog(gateway with { Roles = ServerRoles.All })!.Place);
     }
 
     [Fact]

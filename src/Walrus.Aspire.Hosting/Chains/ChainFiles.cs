@@ -12,12 +12,10 @@ internal sealed class ChainFiles(WalrusResource network)
 
     private readonly Lazy<string> _temporary = new(static () => Directory.CreateTempSubdirectory("walrus-chain-").FullName);
 
-    public bool AreKept => network.Data != "memory";
-
     /// <summary>Creates the folder for anvil's state, and returns the path of the state file.</summary>
     public string PrepareState()
     {
-        string folder = AreKept ? network.Data : _temporary.Value;
+        string folder = network.DataFolder ?? _temporary.Value;
         if (OperatingSystem.IsWindows())
             Directory.CreateDirectory(folder);
         else

@@ -16,7 +16,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     // Calls see the time of the latest block, and a proof may be at most 60 seconds ahead of that.
     private const int MaxBlockAgeSeconds = 15;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500), CallLimit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     private volatile string? _problem = "The chain is starting.";
     private volatile bool _hasOwnTime = true;
@@ -47,7 +47,7 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
     /// </summary>
     public Task NetworkStartsAsync()
     {
-        if (_hasSeenNetwork && !files.AreKept)
+        if (_hasSeenNetwork && chain.Network is { DataFolder: null, Cluster: null })
             (_problem, _needsReset) = ("The network is starting.", true);
         _hasSeenNetwork = true;
         return Task.CompletedTask;
@@ -137,20 +137,11 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
 
     private static async Task<JsonNode> SendAsync(HttpMethod method, string url, HttpContent? body, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(CallLimit);
         using HttpRequestMessage request = new(method, url) { Content = body };
-        try
-        {
-            using HttpResponseMessage response = await LocalHttp.Client.SendAsync(request, limit.Token);
-            string text = await response.Content.ReadAsStringAsync(limit.Token);
-            return response.IsSuccessStatusCode
-                ? JsonNode.Parse(text)!
-                : throw new HttpRequestException($"{url} returned {(int)response.StatusCode}: {text}");
-        }
-        catch (OperationCanceledException silence) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new HttpRequestException($"{url} is not responding.", silence);
-        }
+        using HttpResponseMessage response = await LocalHttp.SendAsync(request, cancellationToken);
+        string text = await response.Content.ReadAsStringAsync(cancellationToken);
+        return response.IsSuccessStatusCode
+            ? JsonNode.Parse(text)!
+            : throw new HttpRequestException($"{url} returned {(int)response.StatusCode}: {text}");
     }
 }

@@ -1,12 +1,13 @@
 using System.Text.RegularExpressions;
 using Aspire.Hosting.ApplicationModel;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Aspire.Hosting;
 
 // Methods that add and configure a network's buckets.
 public static partial class WalrusBuilderExtensions
 {
+    private const string FilesLink = "files";
+
     /// <summary>Adds a private S3 bucket. The bucket is created whenever it is missing, and <c>WaitFor</c> waits until it exists.</summary>
     /// <param name="builder">The network.</param>
     /// <param name="name">The name of the resource and of its connection string.</param>
@@ -33,8 +34,8 @@ public static partial class WalrusBuilderExtensions
         builder.Resource.Buckets.Add(bucket.Resource);
         if (builder.Resource.Existing is not null)
             bucket.Resource.Existing = PublishedNetwork.AsConnectionString(builder.ApplicationBuilder, bucket.Resource);
-        builder.ApplicationBuilder.Services.AddHealthChecks().AddCheck($"{name}_bucket", new BucketHealthCheck(bucket.Resource));
-        return bucket.WithHealthCheck($"{name}_bucket").OnInitializeResource(FollowNetworkAsync);
+        HealthMonitor.Attach(bucket, new BucketHealth(bucket.Resource).CheckAsync);
+        return bucket.WithIconName("Folder").OnInitializeResource(FollowNetworkAsync);
     }
 
     /// <summary>
@@ -93,12 +94,14 @@ public static partial class WalrusBuilderExtensions
             : throw new ArgumentException($"Invalid origin '{origin}': expected one such as https://app.example.", nameof(origin));
     }
 
-    /// <summary>Allows cross-origin requests to the bucket from another resource's endpoint.</summary>
+    /// <summary>Allows cross-origin requests to the bucket from an endpoint, under each name that Aspire shows for it.</summary>
     /// <example><code>photos.WithCors(web.GetEndpoint("http"));</code></example>
     public static IResourceBuilder<WalrusBucketResource> WithCors(
         this IResourceBuilder<WalrusBucketResource> builder, EndpointReference endpoint)
     {
+        ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(endpoint);
+        builder.Resource.Pages.Add(endpoint);
         return WithSetting(builder, ReferenceExpression.Create($"+cors={endpoint.Property(EndpointProperty.Url)}"));
     }
 
@@ -136,7 +139,7 @@ public static partial class WalrusBuilderExtensions
     }
 
     /// <summary>Builds the value of <c>--s3-buckets</c>. Several resources may refer to the same bucket.</summary>
-    private static ReferenceExpression DeclareBuckets(List<WalrusBucketResource> buckets)
+    private static ReferenceExpression DeclareBuckets(List<WalrusBucketResource> buckets, bool isPublished)
     {
         ReferenceExpressionBuilder text = new();
         foreach (IGrouping<string, WalrusBucketResource> bucket in buckets.GroupBy(static bucket => bucket.BucketName))
@@ -144,12 +147,25 @@ public static partial class WalrusBuilderExtensions
             text.AppendLiteral(text.IsEmpty ? bucket.Key : $",{bucket.Key}");
             foreach (ReferenceExpression setting in bucket.SelectMany(static resource => resource.Settings))
                 text.Append($"{setting}");
+            foreach (EndpointReference page in bucket.SelectMany(static resource => resource.Pages).Where(_ => !isPublished))
+                text.Append($"+cors={page.Scheme}://{FindOtherHost(page)}:{page.Property(EndpointProperty.Port)}");
             if (bucket.FirstOrDefault(static resource => resource.Encoding is not null)?.Encoding is { } encoding)
                 text.AppendLiteral(encoding == WalrusBucketEncoding.Compact ? "+encoding=compact" : "+encoding=full");
         }
 
         return text.Build();
     }
+
+    /// <summary>
+    /// Returns the host under which Aspire's dashboard may link to an endpoint, instead of localhost. Aspire also makes up names below
+    /// localhost, and browsers resolve all of those to this machine.
+    /// </summary>
+    private static string FindOtherHost(EndpointReference endpoint) => endpoint.EndpointAnnotation.TargetHost.ToLowerInvariant() switch
+    {
+        "0.0.0.0" or "::" or "[::]" or "*" or "+" => Environment.MachineName.ToLowerInvariant(),
+        string host when host == "localhost" || host.EndsWith(".localhost", StringComparison.Ordinal) => "*.localhost",
+        string host => host.Contains(':') && !host.StartsWith('[') ? $"[{host}]" : host,
+    };
 
     /// <summary>Sets the environment variables that declare the keys added with <c>WithOwnKey</c>.</summary>
     private static void DeclareKeys(Dictionary<string, object> variables, List<WalrusBucketResource> buckets)
@@ -180,15 +196,22 @@ public static partial class WalrusBuilderExtensions
             variables["Walrus__S3WebhookTokens"] = tokens.Build();
     }
 
-    // Copies the network's state to the bucket, because health checks run only in the Running state. Aspire does this for the children of a
-    // container, but not for those of an executable.
+    // Copies the network's state to the bucket, and links to its files. Aspire copies the state for the children of a container, but not
+    // for those of an executable.
     private static async Task FollowNetworkAsync(
         WalrusBucketResource bucket, InitializeResourceEvent initialized, CancellationToken cancellationToken)
     {
+        EndpointReference dashboard = bucket.Parent.GetEndpoint("dashboard");
         await foreach (ResourceEvent changed in initialized.Notifications.WatchAsync(cancellationToken))
         {
-            if (changed.Resource == bucket.Parent)
-                await initialized.Notifications.PublishUpdateAsync(bucket, snapshot => snapshot with { State = changed.Snapshot.State });
+            if (changed.Resource != bucket.Parent)
+                continue;
+            ResourceStateSnapshot? state = changed.Snapshot.State;
+            UrlSnapshot[] files = state?.Text == KnownResourceStates.Running
+                ? [new(FilesLink, $"{dashboard.Url}/buckets/{bucket.BucketName}", IsInternal: false) { DisplayProperties = new("Files") }]
+                : [];
+            await initialized.Notifications.PublishUpdateAsync(bucket, snapshot =>
+                snapshot with { State = state, Urls = [.. files, .. snapshot.Urls.Where(static url => url.Name != FilesLink)] });
         }
     }
 

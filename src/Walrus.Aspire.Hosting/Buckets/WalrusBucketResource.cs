@@ -36,7 +36,22 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
     /// <summary>The bucket's settings in the format of the server's <c>--s3-buckets</c> option, such as <c>+public</c>.</summary>
     internal List<ReferenceExpression> Settings { get; } = [];
 
+    /// <summary>The endpoints whose pages may send cross-origin requests to the bucket.</summary>
+    internal List<EndpointReference> Pages { get; } = [];
+
     internal List<(string Name, ReferenceExpression Url, ParameterResource? Token)> Webhooks { get; } = [];
 
     private EndpointReferenceExpression Url => Parent.S3Endpoint.Property(EndpointProperty.Url);
+
+    IEnumerable<KeyValuePair<string, ReferenceExpression>> IResourceWithConnectionString.GetConnectionProperties() => Existing is not null
+        ? []
+        :
+        [
+            .. WalrusResource.Describe(Parent.S3Endpoint),
+            new("BucketName", ReferenceExpression.Create($"{BucketName}")),
+            new("AccessKey", ReferenceExpression.Create($"{Key.AccessKey}")),
+            new("SecretKey", ReferenceExpression.Create($"{Key.SecretKey}")),
+            // The server accepts any region, but most SDKs need one.
+            new("Region", ReferenceExpression.Create($"us-east-1")),
+        ];
 }

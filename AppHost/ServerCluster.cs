@@ -1,0 +1,72 @@
+using Walrus.Client.Founding;
+
+namespace Walrus.AppHost;
+
+/// <summary>
+/// The cluster that <c>AsCluster</c> gives to an application, but made of the server's project, so that a debugger can attach to it.
+/// </summary>
+internal static class ServerCluster
+{
+    public static void Add(IDistributedApplicationBuilder builder, NetworkSettings network)
+    {
+        IResourceWithConnectionString? postgres = network.Topology == Topology.Postgres ? Connect("walrusdb") : null;
+        ClusterTopology topology = new(builder, "cluster-secret", () => network)
+        {
+            Postgres = postgres,
+            Azure = network.Topology == Topology.Azure ? (Connect("tables"), Connect("blobs")) : null,
+            Names = network.HasS3Database ? Connect("s3db") : null,
+        };
+
+        IResourceBuilder<ProjectResource>[] nodes =
+            [.. Enumerable.Range(0, network.Nodes).Select(index => AddServer(builder, network, NetworkFounder.NodeName(index)))];
+        IResourceBuilder<ProjectResource> gateway = AddServer(builder, network, "gateway");
+        topology.AddGateway(gateway, "--gateway-port", $"{network.GatewayPort}", "--dashboard-port", $"{network.DashboardPort}");
+        AddEndpoints(gateway, network);
+        foreach ((int index, IResourceBuilder<ProjectResource> node) in nodes.Index())
+            topology.AddNode(node, index, gateway.GetEndpoint("http"));
+
+        if (network.IsPublished)
+        {
+            Array.ForEach(nodes, node => gateway.WaitFor(node));
+            ComposeEnvironment.Add(builder, network);
+            return;
+        }
+
+        gateway.WithUrlForEndpoint("http", static _ => new() { Url = "/dev/v1/nodes", DisplayText = "Nodes and their shards" });
+        ServerHealth.MonitorNetwork(gateway);
+        DevelopmentCommands.AddClock(gateway);
+        QuietConsole.Prepare(builder, gateway, network);
+
+        IResourceWithConnectionString Connect(string name) => builder.AddConnectionString(name).Resource;
+    }
+
+    // A manifest supports volumes only for containers. The SDK builds the image, so no Dockerfile is needed.
+    private static IResourceBuilder<ProjectResource> AddServer(
+        IDistributedApplicationBuilder builder, NetworkSettings network, string name) =>
+        builder.AddProject<Projects.Walrus_Server>(name).PublishAsDockerFile(container =>
+        {
+            container.Resource.Annotations.Remove(container.Resource.Annotations.OfType<DockerfileBuildAnnotation>().Single());
+            container.WithImage(network.Image).WithVolume(name, network.Data);
+        });
+
+    private static void AddEndpoints(IResourceBuilder<ProjectResource> gateway, NetworkSettings network)
+    {
+        gateway.WithHttpEndpoint(network.GatewayPort, network.GatewayPort, isProxied: false)
+            .WithExternalHttpEndpoints()
+            .WithUrlForEndpoint("http", static url => (url.Url, url.DisplayText) = (url.Url + "/v1/ledger/info", "Ledger"))
+            // The dashboard has no login, so add its endpoint after the call that makes the existing endpoints external.
+            .WithHttpEndpoint(network.DashboardPort, network.DashboardPort, "dashboard", isProxied: false)
+            .WithUrlForEndpoint("dashboard", static url => url.DisplayText = "Dashboard of the network");
+        if (network is { IsPublished: true, HasOpenGateway: false })
+        {
+            IResourceBuilder<ParameterResource> secret = gateway.ApplicationBuilder.AddParameter("token-secret", secret: true);
+            gateway.WithEnvironment(ComposeEnvironment.TokenVariable, secret);
+        }
+
+        gateway.WithHttpEndpoint(network.S3Port, network.S3Port, "s3", "Walrus__S3Port", isProxied: false)
+            .WithEndpoint("s3", endpoint => endpoint.IsExternal = network.IsPublished)
+            .WithUrlForEndpoint("s3", static url => url.DisplayText = "S3");
+        if (network.S3Encoding is { } encoding)
+            gateway.WithEnvironment("Walrus__S3Encoding", encoding);
+    }
+}

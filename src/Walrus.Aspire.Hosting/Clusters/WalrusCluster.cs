@@ -1,0 +1,175 @@
+using System.Diagnostics;
+using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Walrus.Client.Text;
+
+namespace Aspire.Hosting;
+
+/// <summary>Turns a <see cref="WalrusResource"/> into the gateway of a cluster, and adds a resource for each storage node.</summary>
+internal sealed class WalrusCluster
+{
+    private const int ContainerNodePort = 9185;
+    private const string EpochVariable = "Walrus__Epoch";
+
+    /// <summary>The options that concern the whole network or only its nodes. The nodes take them over from the gateway.</summary>
+    private static readonly string[] InheritedVariables =
+    [
+        EpochVariable, "Walrus__Capacity", "Walrus__Slivers", "Walrus__ScrubRate", "Walrus__PendingRetention", "Walrus__PostgresAuth",
+        "Walrus__TraceBackground",
+    ];
+
+    private readonly IResourceBuilder<WalrusResource> _gateway;
+    private readonly ClusterFolder _folder;
+    private readonly int _nodeBasePort;
+    private readonly List<IResourceBuilder<ExecutableResource>> _nodes = [];
+
+    public WalrusCluster(
+        IResourceBuilder<WalrusResource> gateway, string server, Action<IResourceBuilder<ExecutableResource>>? configureNode)
+    {
+        _gateway = gateway;
+        _folder = new ClusterFolder(gateway.Resource);
+        _nodeBasePort = IsPublished ? ContainerNodePort : NodePorts.Find(Network.Nodes);
+        // The container disposes only what a factory has returned.
+        Application.Services.AddKeyedSingleton(Network, (_, _) => _folder);
+        Topology = new ClusterTopology(Application, $"{Network.Name}-cluster-secret", ReadSettings);
+        Topology.AddGateway(gateway.OnBeforeResourceStarted(FoundAsync));
+        DevelopmentCommands.RemoveNodeSwitches(Network);
+        for (int index = 0; index < Network.Nodes; index++)
+        {
+            _nodes.Add(AddNode(index, server));
+            configureNode?.Invoke(_nodes[index]);
+        }
+
+        Application.Eventing.Subscribe<BeforeStartEvent>(CheckAsync);
+    }
+
+    public ClusterTopology Topology { get; }
+
+    private IDistributedApplicationBuilder Application => _gateway.ApplicationBuilder;
+
+    private WalrusResource Network => _gateway.Resource;
+
+    private IEnumerable<IResourceBuilder<ExecutableResource>> Processes => _nodes.Append(_gateway);
+
+    private bool IsPublished => Application.ExecutionContext.IsPublishMode;
+
+    /// <summary>Makes every process wait for a database.</summary>
+    public void DependOn(IResourceBuilder<IResourceWithConnectionString> database)
+    {
+        foreach (IResourceBuilder<ExecutableResource> process in Processes)
+        {
+            process.WithReferenceRelationship(database.Resource);
+            // A connection string has no process. Aspire waits for its value anyway.
+            if (database.Resource is not ParameterResource)
+                process.WaitFor(database);
+        }
+    }
+
+    /// <summary>Removes the nodes and the secret from a deployment that uses an existing network instead.</summary>
+    public void Withdraw()
+    {
+        HashSet<string> names = [.. _nodes.Select(static node => node.Resource.Name), Topology.Secret!.Resource.Name];
+        foreach (IResource resource in Application.Resources.Where(resource => names.Contains(resource.Name)).ToArray())
+            Application.Resources.Remove(resource);
+    }
+
+    private ClusterSettings ReadSettings() => new()
+    {
+        Nodes = Network.Nodes,
+        Shards = Network.Shards,
+        Epoch = null,
+        NodeBasePort = _nodeBasePort,
+        Bind = IsPublished ? "0.0.0.0" : "127.0.0.1",
+        // The gateway's volume may still have the network of an earlier deployment that was no cluster.
+        Data = IsPublished ? $"{PublishedNetwork.DataFolder}/cluster" : _folder.Path,
+    };
+
+    private IResourceBuilder<ExecutableResource> AddNode(int index, string server)
+    {
+        IResourceBuilder<ExecutableResource> node = Application
+            .AddExecutable($"{Network.Name}-node-{index}", Network.Command, Path.GetDirectoryName(server)!, server)
+            .WithParentRelationship(_gateway)
+            .WithIconName("HardDrive")
+            .WithEnvironment(InheritAsync)
+            .WithOtlpExporter()
+            .OnBeforeResourceStarted(FoundAsync);
+        if (IsPublished)
+            PublishedNetwork.AsContainerWithVolume(node);
+        Topology.AddNode(node, index, Network.PrimaryEndpoint);
+        return node;
+    }
+
+    private async Task InheritAsync(EnvironmentCallbackContext context)
+    {
+        IExecutionConfigurationResult gateway = await ReadGatewayAsync(context.CancellationToken);
+        foreach ((string name, (object value, _)) in gateway.EnvironmentVariablesWithUnprocessed)
+        {
+            if (InheritedVariables.Contains(name, StringComparer.OrdinalIgnoreCase))
+                context.EnvironmentVariables[name] = value;
+        }
+    }
+
+    private Task<IExecutionConfigurationResult> ReadGatewayAsync(CancellationToken cancellationToken) =>
+        ExecutionConfigurationBuilder.Create(Network).WithEnvironmentVariablesConfig()
+            .BuildAsync(Application.ExecutionContext, resourceLogger: null, cancellationToken);
+
+    /// <summary>Founds the network before its first process starts. Only then can the gateway's variables be evaluated.</summary>
+    private async Task FoundAsync(IResource process, BeforeResourceStartedEvent starting, CancellationToken cancellationToken)
+    {
+        ClusterSettings settings = ReadSettings();
+        if (File.Exists(settings.GenesisFile))
+            return;
+
+        IExecutionConfigurationResult gateway = await ReadGatewayAsync(cancellationToken);
+        string? text = gateway.EnvironmentVariables
+            .LastOrDefault(static variable => variable.Key.Equals(EpochVariable, StringComparison.OrdinalIgnoreCase)).Value;
+        _folder.Found(settings with { Epoch = string.IsNullOrEmpty(text) ? null : ParseEpoch(text) });
+    }
+
+    private static TimeSpan ParseEpoch(string text) =>
+        Quantity.TryParseDuration(text, out TimeSpan epoch) && epoch >= TimeSpan.FromMilliseconds(500)
+            ? epoch
+            : throw new DistributedApplicationException(
+                $"Invalid value '{text}' for {EpochVariable}: expected a duration of at least 500ms, such as 60s or 1h.");
+
+    private Task CheckAsync(BeforeStartEvent starting, CancellationToken cancellationToken)
+    {
+        if (!IsPublished)
+        {
+            starting.Services.GetRequiredKeyedService<ClusterFolder>(Network).Check(ReadSettings(), Topology);
+            ResourceNotificationService notifications = starting.Services.GetRequiredService<ResourceNotificationService>();
+            if (Network.DataFolder is null)
+                starting.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => Kill(notifications));
+        }
+        else if (Network.Existing is null && Topology.Postgres is null)
+        {
+            throw new DistributedApplicationException(
+                $"The cluster '{Network.Name}' needs PostgreSQL when it is published, because its containers share no disk. "
+                + "Add .WithPostgres(builder.AddConnectionString(\"walrusdb\")), or pass it a PostgreSQL database resource.");
+        }
+
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Ends a cluster that keeps nothing. Aspire would stop it only after the AppHost has deleted its files.</summary>
+    private void Kill(ResourceNotificationService notifications)
+    {
+        foreach (IResource resource in Processes.Select(static process => process.Resource))
+        {
+            if (!notifications.TryGetCurrentState(resource.Name, out ResourceEvent? current)
+                || current.Snapshot.State?.Text != KnownResourceStates.Running
+                || current.Snapshot.Properties.FirstOrDefault(static property => property.Name == "executable.pid")?.Value is not int id)
+                continue;
+            try
+            {
+                using Process process = Process.GetProcessById(id);
+                process.Kill();
+            }
+            catch (ArgumentException)
+            {
+                // The process has just exited.
+            }
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using System.Net;
+using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Walrus.Client.S3;
+
+namespace Aspire.Hosting;
+
+/// <summary>
+/// A bucket that exists is as healthy as its network. The server creates the bucket at startup, and this check recreates it if it was
+/// deleted.
+/// </summary>
+internal sealed class BucketHealth(WalrusBucketResource bucket)
+{
+    // These requests count in S3's metrics, so they are rare.
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(30);
+
+    private long? _lastSeen;
+
+    public async Task<HealthCheckResult> CheckAsync(CancellationToken cancellationToken)
+    {
+        if (bucket.Parent.Health?.Report is not { Status: { } status } network)
+            return HealthCheckResult.Unhealthy($"'{bucket.Parent.Name}' is starting.");
+
+        bool isDue = _lastSeen is not { } seen || TimeProvider.System.GetElapsedTime(seen) >= LookPeriod;
+        if (isDue && status != HealthStatus.Unhealthy)
+        {
+            if (await FindProblemAsync(cancellationToken) is { } problem)
+                return HealthCheckResult.Unhealthy(problem);
+            _lastSeen = TimeProvider.System.GetTimestamp();
+        }
+
+        return new HealthCheckResult(status, network.Description);
+    }
+
+    private async Task<string?> FindProblemAsync(CancellationToken cancellationToken)
+    {
+        (ParameterResource id, ParameterResource secret) = bucket.Key;
+        if ((await id.GetValueAsync(cancellationToken) + await secret.GetValueAsync(cancellationToken)).Contains(';'))
+            return $"The parameters '{id.Name}' and '{secret.Name}' go into a connection string, and cannot contain ';'.";
+
+        // Use the root key, because a bucket's own key is not allowed to create buckets.
+        string accessKey = await bucket.RootKey.AccessKey.GetValueAsync(cancellationToken) ?? "",
+            secretKey = await bucket.RootKey.SecretKey.GetValueAsync(cancellationToken) ?? "";
+        S3Signer signer = new(new Uri(bucket.Parent.S3Endpoint.Url), accessKey, secretKey, TimeProvider.System);
+        if (await SendAsync(HttpMethod.Head) is (HttpStatusCode.OK, _))
+            return null;
+        if (bucket.Parent.Buckets.Any(other => other.BucketName == bucket.BucketName && other.Settings.Count > 0))
+            return $"The bucket '{bucket.BucketName}' is not available. '{bucket.Parent.Name}' creates it with its settings when it starts.";
+
+        (HttpStatusCode status, string error) = await SendAsync(HttpMethod.Put);
+        return status == HttpStatusCode.OK ? null : $"The bucket '{bucket.BucketName}' cannot be created: {error}";
+
+        async Task<(HttpStatusCode, string)> SendAsync(HttpMethod method)
+        {
+            using HttpRequestMessage request = signer.CreateRequest(method, $"/{bucket.BucketName}");
+            using HttpResponseMessage response = await LocalHttp.SendAsync(request, cancellationToken);
+            return (response.StatusCode, await response.Content.ReadAsStringAsync(cancellationToken));
+        }
+    }
+}

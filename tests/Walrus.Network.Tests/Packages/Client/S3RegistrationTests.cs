@@ -1,0 +1,91 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using OpenTelemetry;
+using OpenTelemetry.Trace;
+using Walrus.Support.Servers;
+
+namespace Walrus.Packages.Tests;
+
+public sealed class S3RegistrationTests(NetworkFixture fixture) : NetworkTest(fixture)
+{
+    private readonly HostApplicationBuilder _builder = Host.CreateEmptyApplicationBuilder(null);
+
+    [Fact]
+    public async Task AddWalrusS3Client_registers_a_client_whose_operations_are_traced_unlike_its_health_check()
+    {
+        await ConnectAsync("photos", "registered-photos");
+        await ConnectAsync("quiet", "registered-photos");
+        _builder.Configuration["Aspire:Walrus:S3:quiet:DisableTracing"] = "true";
+        WalrusBucketSettings photos = _builder.AddWalrusS3Client("photos");
+        _builder.AddKeyedWalrusS3Client("quiet", settings => settings.DisableHealthChecks = true, config => config.MaxErrorRetry = 1);
+        using SpanList spans = new(photos.Name);
+        _builder.Services.AddOpenTelemetry().WithTracing(tracing => tracing.AddProcessor(spans));
+        using IHost host = _builder.Build();
+        host.Services.GetRequiredService<TracerProvider>();
+        IAmazonS3 s3 = host.Services.GetRequiredService<IAmazonS3>(), quiet = host.Services.GetRequiredKeyedService<IAmazonS3>("quiet");
+
+        await s3.PutBucketAsync(photos.Name);
+        await quiet.PutObjectAsync(new PutObjectRequest { BucketName = photos.Name, Key = "note", ContentBody = "hello" });
+        Assert.Equal(5, (await s3.GetObjectMetadataAsync(photos.Name, "note")).ContentLength);
+        await Assert.ThrowsAsync<NoSuchKeyException>(() => s3.GetObjectAsync(photos.Name, "missing"));
+        HealthReport health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+
+        Assert.Equal(("Walrus.S3_photos", HealthStatus.Healthy), (Assert.Single(health.Entries).Key, health.Status));
+        Assert.Equal(["S3.PutBucket ", "S3.GetObjectMetadata ", "S3.GetObject NoSuchKey"], spans.Ended);
+        Assert.Equal(1, quiet.Config.MaxErrorRetry);
+    }
+
+    [Fact]
+    public async Task The_health_check_names_a_missing_bucket_and_a_wrong_key()
+    {
+        await ConnectAsync("missing", "registered-nowhere");
+        await ConnectAsync("refused", "registered-nowhere", secret: "not-the-secret");
+        _builder.AddKeyedWalrusS3Client("missing");
+        _builder.AddKeyedWalrusS3Client("refused");
+
+        IReadOnlyDictionary<string, HealthReportEntry> checks = (await CheckHealthAsync()).Entries;
+
+        Assert.All(checks.Values, static check => Assert.Equal(HealthStatus.Unhealthy, check.Status));
+        Assert.Contains("does not exist", checks["Walrus.S3_missing"].Description, StringComparison.Ordinal);
+        Assert.Contains("access key is invalid", checks["Walrus.S3_refused"].Description, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(TargetMode.Refusing), InlineData(TargetMode.Resetting), InlineData(TargetMode.Silent)]
+    public async Task The_health_check_fails_if_the_server_does_not_respond(TargetMode mode)
+    {
+        using WebhookTarget server = await WebhookTarget.StartAsync(mode);
+        _builder.Configuration["ConnectionStrings:photos"] =
+            $"Endpoint={server.Url.GetLeftPart(UriPartial.Authority)};AccessKey=id;SecretKey=secret;Bucket=photos";
+        _builder.AddWalrusS3Client("photos");
+        _builder.Services.Configure<HealthCheckServiceOptions>(
+            static options => options.Registrations.Single().Timeout = TimeSpan.FromMilliseconds(300));
+
+        Assert.Equal(HealthStatus.Unhealthy, (await CheckHealthAsync()).Status);
+    }
+
+    private async Task ConnectAsync(string name, string bucket, string? secret = null) =>
+        _builder.Configuration[$"ConnectionStrings:{name}"] = $"Endpoint={(await Network.ListenAsync()).S3};"
+            + $"AccessKey={Network.S3.AccessKey};SecretKey={secret ?? Network.S3.SecretKey};Bucket={bucket}";
+
+    private async Task<HealthReport> CheckHealthAsync()
+    {
+        using IHost host = _builder.Build();
+        return await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+    }
+
+    private sealed class SpanList(string bucket) : BaseProcessor<Activity>
+    {
+        public ConcurrentQueue<string> Ended { get; } = [];
+
+        public override void OnEnd(Activity data)
+        {
+            if (bucket.Equals(data.GetTagItem("aws.s3.bucket")))
+                Ended.Enqueue($"{data.DisplayName} {data.GetTagItem("error.type")}");
+        }
+    }
+}
