@@ -5,17 +5,16 @@ using Walrus;
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 
-WalrusBucketSettings photos = builder.AddWalrusBucket("photos");
-using AmazonS3Client s3 = new(
-    photos.AccessKey, photos.SecretKey, new AmazonS3Config { ServiceURL = photos.ServiceUrl, ForcePathStyle = true });
+WalrusBucketSettings photos = builder.AddWalrusS3Client("photos");
+WebApplication app = builder.Build();
+
 using HttpClient http = new();
-Album album = new(s3, photos.Name, http);
+Album album = new(app.Services.GetRequiredService<IAmazonS3>(), photos.Name, http);
 if (builder.Configuration["Gallery:Examples"] is { } examples)
     await album.AddExamplesAsync(examples);
 
 using HttpClient gateway = new() { BaseAddress = builder.Configuration.GetRequiredSection("Gallery:Gateway").Get<Uri>() };
 using HttpClient nodes = new() { Timeout = TimeSpan.FromSeconds(3) };
-WebApplication app = builder.Build();
 app.MapGallery(album, new Inspector(gateway, nodes, builder.Configuration.GetValue<Uri>("Gallery:Dashboard")));
 app.MapBucketEvents(album, builder.Configuration.GetRequiredSection("Gallery:EventToken").Value!);
 await app.RunAsync();
