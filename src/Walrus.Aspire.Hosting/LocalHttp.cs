@@ -1,12 +1,8 @@
-using System.Diagnostics;
 using Walrus.Client.Http;
 
 namespace Aspire.Hosting;
 
-/// <summary>
-/// Sends the requests with which the AppHost polls the application's own resources. They bypass proxies, which could not reach those
-/// resources, and ask not to be traced.
-/// </summary>
+/// <summary>Sends requests to the application's own resources. It bypasses proxies, which could not reach them.</summary>
 internal static class LocalHttp
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
@@ -15,7 +11,6 @@ internal static class LocalHttp
     /// <exception cref="HttpRequestException">The server cannot be reached, or does not respond in time.</exception>
     public static async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        request.Headers.Add("traceparent", $"00-{ActivityTraceId.CreateRandom()}-{ActivitySpanId.CreateRandom()}-00");
         try
         {
             return await Client.SendAsync(request, cancellationToken);

@@ -33,7 +33,8 @@ internal sealed class UserApplication(DistributedApplication application) : IAsy
         UserApplication started = new(built);
         try
         {
-            await built.StartAsync();
+            using CancellationTokenSource limit = new(Limit);
+            await built.StartAsync(limit.Token);
             started._processes.AddRange(builder.Resources.OfType<ExecutableResource>().Select(static process => process.Name));
             return started;
         }

@@ -36,7 +36,7 @@ internal sealed class ClusterFolder(WalrusResource network) : IDisposable
         }
     }
 
-    /// <summary>Founds the network, unless another of its processes has just done so.</summary>
+    /// <summary>Founds the network, unless the folder already has it.</summary>
     public void Found(ClusterSettings settings)
     {
         lock (_founding)

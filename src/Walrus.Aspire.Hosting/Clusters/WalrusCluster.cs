@@ -16,19 +16,21 @@ internal sealed class WalrusCluster
     private static readonly string[] InheritedVariables =
     [
         EpochVariable, "Walrus__Capacity", "Walrus__Slivers", "Walrus__ScrubRate", "Walrus__PendingRetention", "Walrus__PostgresAuth",
-        "Walrus__TraceBackground",
+        "Walrus__TraceAll",
     ];
 
     private readonly IResourceBuilder<WalrusResource> _gateway;
     private readonly ClusterFolder _folder;
     private readonly int _nodeBasePort;
     private readonly List<IResourceBuilder<ExecutableResource>> _nodes = [];
+    private readonly Lazy<Task<Dictionary<string, object>>> _inherited;
 
     public WalrusCluster(
         IResourceBuilder<WalrusResource> gateway, string server, Action<IResourceBuilder<ExecutableResource>>? configureNode)
     {
         _gateway = gateway;
         _folder = new ClusterFolder(gateway.Resource);
+        _inherited = new(ReadInheritedAsync);
         _nodeBasePort = IsPublished ? ContainerNodePort : NodePorts.Find(Network.Nodes);
         // The container disposes only what a factory has returned.
         Application.Services.AddKeyedSingleton(Network, (_, _) => _folder);
@@ -102,29 +104,29 @@ internal sealed class WalrusCluster
 
     private async Task InheritAsync(EnvironmentCallbackContext context)
     {
-        IExecutionConfigurationResult gateway = await ReadGatewayAsync(context.CancellationToken);
-        foreach ((string name, (object value, _)) in gateway.EnvironmentVariablesWithUnprocessed)
-        {
-            if (InheritedVariables.Contains(name, StringComparer.OrdinalIgnoreCase))
-                context.EnvironmentVariables[name] = value;
-        }
+        foreach ((string name, object value) in await _inherited.Value)
+            context.EnvironmentVariables[name] = value;
     }
 
-    private Task<IExecutionConfigurationResult> ReadGatewayAsync(CancellationToken cancellationToken) =>
-        ExecutionConfigurationBuilder.Create(Network).WithEnvironmentVariablesConfig()
-            .BuildAsync(Application.ExecutionContext, resourceLogger: null, cancellationToken);
+    /// <summary>
+    /// Runs the gateway's environment callbacks directly. <c>ExecutionConfigurationBuilder</c> would share their cached results with
+    /// Aspire's own evaluation, which loses variables if both run at once.
+    /// </summary>
+    private async Task<Dictionary<string, object>> ReadInheritedAsync()
+    {
+        Dictionary<string, object> variables = new(StringComparer.OrdinalIgnoreCase);
+        EnvironmentCallbackContext context = new(Application.ExecutionContext, Network, variables);
+        foreach (EnvironmentCallbackAnnotation annotation in Network.Annotations.OfType<EnvironmentCallbackAnnotation>().ToArray())
+            await annotation.Callback(context);
+        return InheritedVariables.Where(variables.ContainsKey).ToDictionary(static name => name, name => variables[name]);
+    }
 
     /// <summary>Founds the network before its first process starts. Only then can the gateway's variables be evaluated.</summary>
     private async Task FoundAsync(IResource process, BeforeResourceStartedEvent starting, CancellationToken cancellationToken)
     {
-        ClusterSettings settings = ReadSettings();
-        if (File.Exists(settings.GenesisFile))
-            return;
-
-        IExecutionConfigurationResult gateway = await ReadGatewayAsync(cancellationToken);
-        string? text = gateway.EnvironmentVariables
-            .LastOrDefault(static variable => variable.Key.Equals(EpochVariable, StringComparison.OrdinalIgnoreCase)).Value;
-        _folder.Found(settings with { Epoch = string.IsNullOrEmpty(text) ? null : ParseEpoch(text) });
+        object? epoch = (await _inherited.Value).GetValueOrDefault(EpochVariable);
+        string? text = epoch is IValueProvider provider ? await provider.GetValueAsync(cancellationToken) : epoch?.ToString();
+        _folder.Found(ReadSettings() with { Epoch = string.IsNullOrEmpty(text) ? null : ParseEpoch(text) });
     }
 
     private static TimeSpan ParseEpoch(string text) =>
