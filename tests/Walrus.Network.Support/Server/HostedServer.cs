@@ -9,6 +9,7 @@ using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Serving;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
@@ -50,6 +51,21 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
             options = options with { AzureSettings = options.AzureSettings with { Access = new(azure) } };
         if (hardware is not null)
             options = options with { Hardware = hardware };
+        return await StartAsync(builder, options, replace, time);
+    }
+
+    /// <summary>Starts a server as <c>walrus serve</c> does.</summary>
+    public static Task<HostedServer> ServeAsync(ServeRequest request, IDiskHardware hardware)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        ServerOptions options = new ServePlan(request, builder.Configuration, TimeProvider.System).Make();
+        options.Served!.PrepareFolder();
+        return StartAsync(builder, options with { Hardware = hardware }, replace: null, time: null);
+    }
+
+    private static async Task<HostedServer> StartAsync(
+        HostApplicationBuilder builder, ServerOptions options, Action<IServiceCollection>? replace, TimeProvider? time)
+    {
         ServerProcess process = await ServerProcess.OpenAsync(options, time ?? TimeProvider.System, CancellationToken.None);
         IHost? host = null;
         try

@@ -30,6 +30,8 @@ public sealed class OldStoreTests : IDisposable
     [InlineData("v6", "killed")]
     [InlineData("v7", "stopped")]
     [InlineData("v7", "killed")]
+    [InlineData("v8", "stopped")]
+    [InlineData("v8", "killed")]
     public async Task An_old_store_opens_without_an_index_rebuild_and_can_be_rewritten(string version, string name)
     {
         string node = Path.Combine(await UnpackAsync(version, name), "data", "slivers", "node-0");

@@ -30,6 +30,7 @@ internal sealed class DataRecorder(string server, string output)
     public async Task<int> RunAsync()
     {
         Directory.CreateDirectory(output);
+        await OldServeTests.RecordAsync(_release, output);
         await OldSiteTests.RecordAsync(_release, output);
         await OldKeeperTests.RecordAsync(_release, output);
         await OldDiskTests.RecordAsync(_release, output);

@@ -27,6 +27,9 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v7", OldNetwork.Buckets, false)]
     [InlineData("v7", OldNetwork.Buckets, true)]
     [InlineData("v7", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
+    [InlineData("v8", OldNetwork.Buckets, false)]
+    [InlineData("v8", OldNetwork.Buckets, true)]
+    [InlineData("v8", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     public async Task The_buckets_of_an_earlier_version_are_unchanged_after_an_upgrade(string version, string name, bool fromSnapshots)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -44,6 +47,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v5")]
     [InlineData("v6")]
     [InlineData("v7")]
+    [InlineData("v8")]
     public async Task A_backup_of_an_earlier_version_restores_its_blobs_and_buckets(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.BackedUp);
@@ -63,6 +67,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v5")]
     [InlineData("v6")]
     [InlineData("v7")]
+    [InlineData("v8")]
     public async Task Locked_versions_are_restored_from_their_records_and_an_old_receipt_verifies(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Buckets);

@@ -28,6 +28,6 @@ internal static class OldDisks
         return disks;
     }
 
-    private static IEnumerable<string> ListFolders(OldNetwork network, int count) =>
+    public static IEnumerable<string> ListFolders(OldNetwork network, int count) =>
         Enumerable.Range('a', count).Select(letter => Path.Combine(network.Root, $"disk-{(char)letter}"));
 }

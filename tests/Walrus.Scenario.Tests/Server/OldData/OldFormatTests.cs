@@ -35,6 +35,8 @@ public sealed class OldFormatTests
     [InlineData("v6", OldNetwork.Killed)]
     [InlineData("v7", OldNetwork.Stopped)]
     [InlineData("v7", OldNetwork.Killed)]
+    [InlineData("v8", OldNetwork.Stopped)]
+    [InlineData("v8", OldNetwork.Killed)]
     public async Task Slivers_are_found_through_the_old_index_and_pass_verification(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -61,6 +63,7 @@ public sealed class OldFormatTests
     [InlineData("v5")]
     [InlineData("v6")]
     [InlineData("v7")]
+    [InlineData("v8")]
     public async Task Old_key_files_match_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -81,6 +84,7 @@ public sealed class OldFormatTests
     [InlineData("v5")]
     [InlineData("v6")]
     [InlineData("v7")]
+    [InlineData("v8")]
     public async Task An_unsettled_voucher_of_an_earlier_version_is_readable(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Killed);
@@ -109,6 +113,8 @@ public sealed class OldFormatTests
     [InlineData("v6", OldNetwork.Killed)]
     [InlineData("v7", OldNetwork.Stopped)]
     [InlineData("v7", OldNetwork.Killed)]
+    [InlineData("v8", OldNetwork.Stopped)]
+    [InlineData("v8", OldNetwork.Killed)]
     public async Task Old_grain_state_refers_only_to_types_that_still_exist(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -139,6 +145,7 @@ public sealed class OldFormatTests
     [InlineData("v5")]
     [InlineData("v6")]
     [InlineData("v7")]
+    [InlineData("v8")]
     public async Task An_old_proof_verifies_and_an_old_sliver_folder_decodes(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
@@ -160,6 +167,7 @@ public sealed class OldFormatTests
     [InlineData("v5")]
     [InlineData("v6")]
     [InlineData("v7")]
+    [InlineData("v8")]
     public async Task An_old_challenge_transcript_verifies(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);

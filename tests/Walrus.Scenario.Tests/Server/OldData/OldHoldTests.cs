@@ -18,6 +18,7 @@ public sealed class OldHoldTests
     [Theory]
     [InlineData("v6")]
     [InlineData("v7")]
+    [InlineData("v8")]
     public async Task A_hold_from_an_earlier_version_stays_active_and_its_backup_restores_deleted_files(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Held);

@@ -53,6 +53,9 @@ internal sealed class OldNetwork : IDisposable
     /// </summary>
     public const string Moved = "moved";
 
+    /// <summary>A server that <c>walrus serve</c> founded on four disks, which have its recovery copies and key shares.</summary>
+    public const string Served = "served";
+
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 
@@ -67,7 +70,7 @@ internal sealed class OldNetwork : IDisposable
     private const int NodesAtMost = 10;
 
     private static readonly string[] ByPort =
-        [Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper, Disks, Held, Moved];
+        [Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper, Disks, Held, Moved, Served];
 
     private readonly TemporaryFolder _folder = new();
 

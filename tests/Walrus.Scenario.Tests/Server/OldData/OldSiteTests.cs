@@ -15,6 +15,7 @@ public sealed class OldSiteTests
     [InlineData("v5")]
     [InlineData("v6")]
     [InlineData("v7")]
+    [InlineData("v8")]
     public async Task Collections_and_sites_of_an_earlier_release_keep_working_after_an_upgrade(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Sites);
