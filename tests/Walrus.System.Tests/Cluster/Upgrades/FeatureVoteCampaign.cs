@@ -26,6 +26,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     [InlineData(Release10)]
     [InlineData(Release12)]
     [InlineData(Release13)]
+    [InlineData(Release14)]
     public async Task New_features_are_enabled_only_after_all_operators_have_upgraded(string release)
     {
         _old = await Release.BuildAsync(release);
@@ -66,6 +67,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     [InlineData(Release11)]
     [InlineData(Release12)]
     [InlineData(Release13)]
+    [InlineData(Release14)]
     public async Task Old_clients_work_on_a_new_network(string release)
     {
         _old = await Release.BuildAsync(release);

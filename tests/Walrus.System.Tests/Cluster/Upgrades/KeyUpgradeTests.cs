@@ -16,7 +16,7 @@ public sealed class KeyUpgradeTests(PostgresServer postgres)
         """;
 
     [Fact]
-    public async Task A_gateway_of_the_last_release_never_accepts_a_key_whose_limits_it_cannot_enforce()
+    public async Task A_gateway_of_release_1_3_never_accepts_a_key_whose_limits_it_cannot_enforce()
     {
         string old = await ReleasedServer.BuildAsync(ReleasedServer.Release13);
         await using S3Cluster cluster = new(await postgres.CreateDatabaseAsync("key_upgrade"), nodes: 1, gateways: 2);
