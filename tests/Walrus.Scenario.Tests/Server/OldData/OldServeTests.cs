@@ -66,7 +66,7 @@ public sealed class OldServeTests
         await server.StopAsync();
     }
 
-    /// <summary>Records the server on file systems of its own, because only separate devices get recovery copies. This needs root.</summary>
+    /// <summary>Mounts a file system for each disk, which needs root. Only separate devices get recovery copies.</summary>
     internal static async Task RecordAsync(ReleasedPrograms release, string output)
     {
         using OldNetwork network = OldNetwork.Create(OldNetwork.Served);

@@ -7,7 +7,8 @@ namespace Walrus.Cluster.Tests.Upgrades;
 internal static class ReleasedServer
 {
     /// <summary>The commits of releases 1.0.0 to 1.4.0.</summary>
-    public const string Release10 = "cdbf60f0", Release11 = "1116cca4", Release12 = "0a1f8fb8", Release13 = "908ba1bd", Release14 = "b425844b";
+    public const string
+        Release10 = "cdbf60f0", Release11 = "1116cca4", Release12 = "0a1f8fb8", Release13 = "908ba1bd", Release14 = "b425844b";
 
     private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = new();
 
