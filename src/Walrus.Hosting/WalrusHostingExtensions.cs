@@ -103,9 +103,10 @@ public static class WalrusHostingExtensions
     internal static ISiloBuilder UseWalrusRoles(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes, string? gateway)
     {
         ArgumentNullException.ThrowIfNull(silo);
-        // Activity propagation adds overhead to every call, so it is enabled only if there is a collector. Orleans adds it itself when
+        // Activity propagation adds overhead to every call, so it is enabled only if grain calls are traced. Orleans adds it itself when
         // configured to, as Aspire does, and adding it twice would duplicate each span.
-        if (silo.Configuration.HasCollector() && !silo.Configuration.GetValue<bool>("Orleans:EnableDistributedTracing"))
+        bool tracesCalls = silo.Configuration.HasCollector() && silo.Configuration.TracesAll();
+        if (tracesCalls && !silo.Configuration.GetValue<bool>("Orleans:EnableDistributedTracing"))
             silo.AddActivityPropagation();
         // Orleans allocates this cache up front and scans it on every membership change. The default is a million entries.
         silo.Configure<Orleans.Configuration.GrainDirectoryOptions>(static directory => directory.CacheSize = 20_000);

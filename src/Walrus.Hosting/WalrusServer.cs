@@ -184,6 +184,7 @@ public static class WalrusServer
 
     internal static void Configure(HostApplicationBuilder builder, ServerOptions options, ServerProcess process)
     {
+        builder.Configuration[Tracing.TraceAllKey] = $"{options.TracesAll}";
         builder.AddServiceDefaults(ServiceOf(options.Roles), InstanceOf(options, process));
         builder.Services.Configure<HostOptions>(static host =>
         {

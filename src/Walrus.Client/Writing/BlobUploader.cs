@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
@@ -75,6 +76,7 @@ public sealed class BlobUploader(
     {
         ArgumentNullException.ThrowIfNull(parameters);
         ArgumentNullException.ThrowIfNull(source);
+        using Activity? trace = WalrusTelemetry.Activities.StartActivity("encode")?.SetTag("walrus.bytes", source.Length);
         SliverBatch? slivers = await TryMakeRoomAsync(parameters, type, source.Length, cancellation).ConfigureAwait(false);
         using MemoryLease? borrowed = slivers is null ? memory.TryTake(_options.BorrowedParityBytes) : null;
         BlobEncoder encoder = new(parameters) { EncodingType = type, MaxParity = _options.ParityBytes + (borrowed?.Bytes ?? 0) };

@@ -108,6 +108,7 @@ internal sealed class RunningUpload : IAsyncDisposable
         }
         catch (Exception e) when (e is StorageNodeException or ProtocolException and not BlobTooLargeException)
         {
+            Activity.Current?.SetStatus(ActivityStatusCode.Error, e.Message);
             _encoding.StopWaitingFor(member);
             _quorum.Fail(member, e);
             return !UploadFailure.MayRecover(e);

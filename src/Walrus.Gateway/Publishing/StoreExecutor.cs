@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Client.Http;
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Watching;
 using Walrus.Client.Writing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -49,11 +50,12 @@ internal sealed partial class StoreExecutor(
 
     private Task ExecuteAsync(StoreStep step, CancellationToken cancellationToken) => step switch
     {
-        StoreStep.Register register => RegisterAsync(register, cancellationToken),
-        StoreStep.Upload upload => UploadAsync(upload, cancellationToken),
-        StoreStep.Certify certify => WithinEpochAsync(certify.Committee, (_, _) => CertifyAsync(certify.Registration), cancellationToken),
-        StoreStep.EnsureReadable check => EnsureReadableAsync(check, cancellationToken),
-        StoreStep.Extend extend => ExtendAsync(extend, cancellationToken),
+        StoreStep.Register register => TraceAsync("register", () => RegisterAsync(register, cancellationToken)),
+        StoreStep.Upload upload => TraceAsync("upload", () => UploadAsync(upload, cancellationToken)),
+        StoreStep.Certify certify => TraceAsync(
+            "certify", () => WithinEpochAsync(certify.Committee, (_, _) => CertifyAsync(certify.Registration), cancellationToken)),
+        StoreStep.EnsureReadable check => TraceAsync("check existing copy", () => EnsureReadableAsync(check, cancellationToken)),
+        StoreStep.Extend extend => TraceAsync("extend", () => ExtendAsync(extend, cancellationToken)),
         StoreStep.ReportCreated found => ReportCreatedAsync(found),
         StoreStep.ReportExisting copy => CompleteAsync(
             new PublishOutcome.AlreadyCertified(store.Blob, copy.Event is null ? null : Reference(copy.Event), copy.Object, copy.End)),
@@ -64,6 +66,8 @@ internal sealed partial class StoreExecutor(
                 + "before enough nodes had confirmed it; store it for more epochs"),
         _ => throw new UnreachableException(),
     };
+
+    private Task TraceAsync(string name, Func<Task> step) => Spans.RunAsync(name, step, ("walrus.blob", store.Blob));
 
     private async Task RegisterAsync(StoreStep.Register step, CancellationToken cancellationToken)
     {

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Placement;
+using Walrus.Client.Watching;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Epochs;
@@ -121,8 +123,12 @@ internal sealed partial class EpochGrain(
     private async Task ChangeEpochAsync()
     {
         // Without gradual expiry, one block removes all expired blobs, and there may be too many for that.
-        if (replica.Read(expiry.FindObstacle) is not null)
-            return;
+        if (replica.Read(expiry.FindObstacle) is null)
+            await Spans.RunAsync("change epoch", SubmitChangeAsync, ("walrus.epoch", Epoch.Plus(1)), ActivityKind.Consumer);
+    }
+
+    private async Task SubmitChangeAsync()
+    {
         if (!replica.Read(static machine => machine.Subsidies.IsInUse))
         {
             await SubmitAsync(new InitiateEpochChange());

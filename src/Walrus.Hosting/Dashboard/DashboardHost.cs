@@ -92,7 +92,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     private WebApplication Build(IPEndPoint endpoint)
     {
         WebApplicationBuilder builder = SocketListener.CreateBuilder();
-        builder.AddListenerDefaults(services);
+        builder.AddListenerDefaults(services).StartNoTraces();
         ProcessHealth.AddTo(builder, services, ListenerRoles.Dashboard);
         SiteHosts sites = services.GetService<GatewayOptions>()?.Sites ?? SiteHosts.Default;
         builder.Services.AddWalrusDashboard(services, parts.Options with

@@ -138,7 +138,7 @@ internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider servic
     private WebApplication Build()
     {
         WebApplicationBuilder builder = SocketListener.CreateBuilder();
-        builder.AddListenerDefaults(services);
+        builder.AddListenerDefaults(services).StartNoTraces();
         ProcessHealth.AddTo(builder, services, ListenerRoles.Node);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
         StorageNodeService service = CreateService();

@@ -37,6 +37,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             Roles = roles,
             DataFolder = folder,
             Memory = Get(OptionTable.Memory),
+            TracesAll = Get(OptionTable.TraceAll),
             Nodes = Get(OptionTable.Nodes),
             Shards = Get(OptionTable.Shards),
             Epoch = Get(OptionTable.Epoch),

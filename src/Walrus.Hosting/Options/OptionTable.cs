@@ -56,6 +56,8 @@ internal static class OptionTable
         "data", FilePath, "./data", "folder for everything that must survive a restart; 'memory' keeps nothing");
     public static readonly TypedOption<long?> Memory = Optional(
         "memory", Size(), "the container's limit, or the machine's memory", "total memory, from which all budgets and caches are sized");
+    public static readonly TypedOption<bool> TraceAll = Add(
+        "trace-all", Flag, false, "also send traces of background work, polls and grain calls to OTEL_EXPORTER_OTLP_ENDPOINT");
     public static readonly TypedOption<ClusterSecret?> ClusterSecret = Optional(
         "cluster-secret", Secret, "none",
         "joins the cluster in ConnectionStrings:walrusdb, and derives all its keys; set Walrus__ClusterSecret, not the option").AsGuard();

@@ -247,6 +247,9 @@ public sealed record ServerOptions
     /// </summary>
     internal bool? KeysOnDisks { get; init; }
 
+    /// <summary>Whether background work, polls and grain calls are traced too.</summary>
+    internal bool TracesAll { get; init; }
+
     /// <summary>Provides access to <see cref="Disks"/>. Tests replace it to simulate disk failures.</summary>
     internal IDiskHardware Hardware { get; init; } = LocalHardware.Instance;
 

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
+using Walrus.Client.Watching;
 
 namespace Walrus.Node.Http;
 
@@ -38,31 +39,38 @@ public static class StorageNodeEndpoints
         InconsistencyHandlers inconsistencies = new(node, bodies, new RequestSlots(options.ProofRequests));
         MigrationHandlers migration = new(node, bodies, new RequestSlots(options.SyncRequests));
 
-        void Map(string pattern, string[] methods, RequestDelegate handler) => routes.MapMethods(pattern, methods, guard.Around(handler));
-        Map("/v1/blobs/{blob_id}/metadata", Reading, metadata.GetAsync);
-        Map("/v1/blobs/{blob_id}/metadata", Writing, metadata.PutAsync);
-        Map("/v1/blobs/{blob_id}/metadata/status", Reading, metadata.StatusAsync);
-        Map("/v1/blobs/{blob_id}/slivers/{sliver_pair_index}/{sliver_type}", Reading, slivers.GetAsync);
-        Map("/v1/blobs/{blob_id}/slivers/{sliver_pair_index}/{sliver_type}", Writing, slivers.PutAsync);
-        Map("/v1/blobs/{blob_id}/slivers/{sliver_pair_index}/{sliver_type}/status", Reading, slivers.StatusAsync);
-        Map("/v1/blobs/{blob_id}/confirmation/permanent", Reading, confirmations.PermanentAsync);
-        Map("/v1/blobs/{blob_id}/confirmation/deletable/{object_id}", Reading, confirmations.DeletableAsync);
-        Map("/v1/blobs/{blob_id}/status", Reading, status.BlobAsync);
-        Map("/v1/blobs/{blob_id}/recoverySymbols", Reading, symbols.RecoveryAsync);
-        Map("/v1/blobs/{blob_id}/decodingSymbols", Reading, symbols.DecodingAsync);
-        Map("/v1/blobs/{blob_id}/inconsistencyProof/{sliver_type}", Asking, inconsistencies.JudgeAsync);
-        Map("/v1/migrate/sync_shard", Asking, migration.SyncShardAsync);
-        Map("/v1/health", Reading, status.HealthAsync);
+        void Map(string pattern, string[] methods, RequestDelegate handler, string operation) =>
+            routes.MapMethods(pattern, methods, Name($"{operation} at node", guard.Around(handler)));
+        Map("/v1/blobs/{blob_id}/metadata", Reading, metadata.GetAsync, "read metadata");
+        Map("/v1/blobs/{blob_id}/metadata", Writing, metadata.PutAsync, "store metadata");
+        Map("/v1/blobs/{blob_id}/metadata/status", Reading, metadata.StatusAsync, "check metadata");
+        Map("/v1/blobs/{blob_id}/slivers/{sliver_pair_index}/{sliver_type}", Reading, slivers.GetAsync, "read sliver");
+        Map("/v1/blobs/{blob_id}/slivers/{sliver_pair_index}/{sliver_type}", Writing, slivers.PutAsync, "store sliver");
+        Map("/v1/blobs/{blob_id}/slivers/{sliver_pair_index}/{sliver_type}/status", Reading, slivers.StatusAsync, "check sliver");
+        Map("/v1/blobs/{blob_id}/confirmation/permanent", Reading, confirmations.PermanentAsync, "confirm");
+        Map("/v1/blobs/{blob_id}/confirmation/deletable/{object_id}", Reading, confirmations.DeletableAsync, "confirm");
+        Map("/v1/blobs/{blob_id}/status", Reading, status.BlobAsync, "check blob");
+        Map("/v1/blobs/{blob_id}/recoverySymbols", Reading, symbols.RecoveryAsync, "read recovery symbols");
+        Map("/v1/blobs/{blob_id}/decodingSymbols", Reading, symbols.DecodingAsync, "read decoding symbols");
+        Map("/v1/blobs/{blob_id}/inconsistencyProof/{sliver_type}", Asking, inconsistencies.JudgeAsync, "judge inconsistency");
+        Map("/v1/migrate/sync_shard", Asking, migration.SyncShardAsync, "read shard");
+        Map("/v1/health", Reading, status.HealthAsync, "check health");
         if (node is IBundleNode bundling)
         {
             BundleHandlers bundles = new(bundling, bodies);
-            Map("/v1/blobs/{blob_id}/slivers/bundle", Reading, bundles.GetAsync);
-            Map("/v1/blobs/{blob_id}/slivers/bundle", Writing, bundles.PutAsync);
-            Map("/v1/blobs/{blob_id}/slivers/symbols", Reading, bundles.GetSymbolsAsync);
+            Map("/v1/blobs/{blob_id}/slivers/bundle", Reading, bundles.GetAsync, "read slivers");
+            Map("/v1/blobs/{blob_id}/slivers/bundle", Writing, bundles.PutAsync, "store");
+            Map("/v1/blobs/{blob_id}/slivers/symbols", Reading, bundles.GetSymbolsAsync, "read symbols");
         }
 
         if (node is IListingNode listing)
-            Map("/v1/blobs/{blob_id}/slivers/status", Reading, new InventoryHandler(listing).GetAsync);
+            Map("/v1/blobs/{blob_id}/slivers/status", Reading, new InventoryHandler(listing).GetAsync, "check slivers");
         return routes;
     }
+
+    private static RequestDelegate Name(string operation, RequestDelegate handler) => http =>
+    {
+        Spans.NameRequest(operation);
+        return handler(http);
+    };
 }

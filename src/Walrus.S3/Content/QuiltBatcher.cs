@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Walrus.Core.Encoding;
 using Walrus.S3.Content.Room;
@@ -50,6 +51,9 @@ internal abstract class Batcher<TItem, TResult>
     {
         public TItem Item => item;
 
+        /// <summary>The span of the request that waits for the item, if the request is traced.</summary>
+        public Activity? Span { get; } = Activity.Current is { Recorded: true } span ? span : null;
+
         public TaskCompletionSource<TResult> Stored { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
@@ -79,10 +83,22 @@ internal abstract class Batcher<TItem, TResult>
 
     protected abstract Task<TResult[]> StoreBatchAsync(TItem[] batch);
 
+    /// <summary>
+    /// A worker outlives the request that started it. So each batch continues the trace of its first request, and the others link to it.
+    /// </summary>
+    private static void ContinueTrace(List<Waiting> batch)
+    {
+        Activity[] spans = [.. batch.Select(static waiting => waiting.Span).OfType<Activity>().Where(static span => !span.IsStopped)];
+        Activity.Current = spans.FirstOrDefault();
+        foreach (Activity other in spans.Where(span => span.TraceId != spans[0].TraceId))
+            other.AddLink(new ActivityLink(spans[0].Context));
+    }
+
     private async Task WorkAsync()
     {
         for (List<Waiting>? batch = TakeBatch(done: null); batch is not null; batch = TakeBatch(batch))
         {
+            ContinueTrace(batch);
             try
             {
                 foreach ((Waiting waiting, TResult result) in batch.Zip(await StoreBatchAsync([.. batch.Select(static next => next.Item)])))

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.Reading;
+using Walrus.Client.Watching;
 using Walrus.Client.Writing;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Ledger;
@@ -48,6 +49,7 @@ internal sealed partial class S3Api(
                 throw MinioAdministration.Refuse(request);
             S3Operation operation = await probes.FindAsync(request) ?? routes.Find(request);
             name = operation.Name;
+            NameSpan(name, request.BucketName);
             await RunAsync(request, operation);
             status = http.Response.StatusCode;
             if (request.Caller.Key is null && FindUnreadBody(http) is { } ignored && !budget.TryPayForRest(http))
@@ -106,6 +108,15 @@ internal sealed partial class S3Api(
 
         request.Body = new RequestBody(request, signatures, setup.Gateway.Limits.UploadSilence, clock.Underlying);
         await access.DecideAsync(request, action, operation.Kind);
+    }
+
+    private static void NameSpan(string operation, string bucket)
+    {
+        if (Activity.Current is not { IsAllDataRequested: true } span)
+            return;
+        bool hasBucket = Bucket.IsValidName(bucket);
+        span.SetTag("rpc.method", operation).SetTag("aws.s3.bucket", hasBucket ? bucket : null);
+        Spans.NameRequest(hasBucket ? $"{operation} {bucket}" : operation);
     }
 
     private static void Identify(HttpContext http)

@@ -1,80 +1,188 @@
+using System.Diagnostics;
+using System.Net;
 using Google.Protobuf;
+using Walrus.Support.Stores;
 
 namespace Walrus.Server.Tests.Watching;
 
-/// <summary>Tests the traces that a collector receives when a blob is stored.</summary>
+/// <summary>Tests the traces that a collector receives from a server with Aspire's settings.</summary>
 public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNetwork>
 {
-    private const int Nodes = 10;
+    private const int Nodes = 10, Large = 200_000;
+    private const string UnknownBlob = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+
+    private static readonly string[] Steps = ["encode", "register", "upload", "certify"];
+
+    private string Node => $"http://127.0.0.1:{network.Ports.NodeBase}";
 
     [Fact]
-    public async Task A_single_trace_covers_every_step_of_an_upload()
+    public async Task A_store_reads_encode_register_upload_and_certify()
     {
-        await network.StoreAndReadAsync(seed: 5);
-        string[] lacking = [];
-        await Until(
-            "a store is traced",
-            () => (lacking = Lacking()).Length == 0,
-            () => $"The trace lacks {string.Join(", ", lacking)}. It has:\n"
-                + $"{string.Join('\n', Store().Select(static span => $"{span.Source}: {span.Name}").Distinct())}");
+        Caller caller = new();
+        await SendAsync($"PUT {network.Gateway.BaseAddress}v1/blobs?epochs=5", caller, Bytes.Random(seed: 5, Large));
+
+        AssertIsStore(await WaitForStoreAsync(caller), caller, "PUT /v1/blobs");
     }
 
     [Fact]
-    public async Task Each_grain_call_is_traced_once()
+    public async Task An_S3_put_continues_the_callers_trace_down_to_the_nodes()
     {
-        await network.StoreAndReadAsync(seed: 8);
-        await Until("a store is traced", () => Lacking().Length == 0);
-        TracedSpan[] store = Store();
-        Dictionary<ByteString, TracedSpan> known = store.ToDictionary(static span => span.Id);
-        Assert.DoesNotContain(store, span =>
-            known.TryGetValue(span.Parent, out TracedSpan? parent) && (parent.Name, parent.Span.Kind) == (span.Name, span.Span.Kind)
-            && span.Source.StartsWith("Microsoft.Orleans", StringComparison.Ordinal));
+        Caller caller = new();
+        await CreateBucketAsync("photos");
+        await network.S3.SendAsync(HttpMethod.Put, "/photos/cat.jpg", Bytes.Random(seed: 6, Large), headers: caller.Headers);
+
+        TracedSpan[] trace = await WaitForStoreAsync(caller);
+        AssertIsStore(trace, caller, "PutObject photos");
+        Assert.Equal("photos", trace.Single(span => span.Parent == caller.Span).Text("aws.s3.bucket"));
     }
 
     [Fact]
-    public async Task Health_probes_and_metric_scrapes_are_not_traced()
+    public async Task Puts_that_arrive_together_each_lead_to_their_store()
     {
-        await network.Gateway.GetStringAsync(new Uri("/metrics", UriKind.Relative));
-        await network.StoreAndReadAsync(seed: 6);
-        await Until("a store is traced", () => Store().Length > 0);
-        Assert.DoesNotContain(network.Collector.Spans, static span => span.Text("url.path") is "/v1/health" or "/metrics");
+        await CreateBucketAsync("together");
+        Caller[] callers = [.. Enumerable.Range(0, 8).Select(static _ => new Caller())];
+        await Task.WhenAll(callers.Select((caller, index) =>
+            network.S3.SendAsync(HttpMethod.Put, $"/together/{index}", Bytes.Random(index, Large), headers: caller.Headers)));
+
+        foreach (Caller caller in callers)
+        {
+            TracedSpan put = await WaitForRequestAsync(caller);
+            ByteString store = put.Span.Links.SingleOrDefault()?.TraceId ?? caller.Trace;
+            IEnumerable<string> names = network.Collector.Spans.Where(span => span.Trace == store).Select(static span => span.Name);
+            Assert.Equal(string.Join(' ', Steps), string.Join(' ', names.Where(Steps.Contains)));
+        }
     }
 
     [Fact]
-    public async Task The_root_span_of_each_trace_is_a_request()
+    public async Task A_refused_S3_request_names_its_operation()
     {
-        await network.StoreAndReadAsync(seed: 7);
-        await Until("a store is traced", () => Lacking().Length == 0);
-        Assert.Empty(network.Collector.Spans.Where(static span => span.Parent.IsEmpty && span.Text("url.path") is null)
-            .Select(static span => $"{span.Source}: {span.Name}").Distinct());
+        Caller caller = new();
+        await network.S3.CallAsync("GET /missing/key", headers: caller.Headers, expected: HttpStatusCode.NotFound);
+
+        Assert.Equal("GetObject missing", (await WaitForRequestAsync(caller)).Name);
     }
 
-    /// <summary>Returns the expected steps that are still missing from the trace.</summary>
-    private string[] Lacking()
+    [Fact]
+    public async Task A_node_names_the_request_of_a_caller_that_is_traced()
     {
-        TracedSpan[] store = Store();
-        HashSet<ByteString> known = [.. store.Select(static span => span.Id)];
-        bool Has(string source, string name) =>
-            store.Any(span => span.Source == source && span.Name.Contains(name, StringComparison.Ordinal) && known.Contains(span.Parent));
-        string?[] sent = [.. store.Where(static span => span is { Source: "Walrus", Name: "upload to node" })
-            .Select(static span => span.Text("walrus.node")).Distinct()];
-        int served = store.Count(span => span is { Source: "Walrus", Name: "store at node" } && known.Contains(span.Parent));
-        (string Step, bool IsThere)[] steps =
+        Caller caller = new();
+        await SendAsync($"GET {Node}/v1/blobs/{UnknownBlob}/metadata", caller);
+
+        Assert.Equal("read metadata at node", (await WaitForRequestAsync(caller)).Name);
+    }
+
+    [Fact]
+    public async Task A_request_is_traced_although_its_caller_records_nothing()
+    {
+        Caller caller = new(isRecorded: false);
+        await network.S3.CallAsync("GET /", headers: caller.Headers);
+
+        Assert.Equal("ListBuckets", (await WaitForRequestAsync(caller)).Name);
+    }
+
+    [Fact]
+    public async Task Polls_and_background_work_start_no_trace_but_an_epoch_change_does()
+    {
+        await network.S3.CallAsync("PUT /polled");
+        await network.S3.CallAsync("HEAD /polled");
+        string gateway = $"{network.Gateway.BaseAddress}", s3 = network.S3.Variables["AWS_ENDPOINT_URL"];
+        string[] polls =
         [
-            ("the blob actor", Has("Microsoft.Orleans.Application", "IBlobStoreGrain/FinishAsync")),
-            ("the ledger actor", Has("Microsoft.Orleans.Application", "ILedgerGrain/SubmitAsync")),
-            ("the ledger", Has("Walrus", "order transaction")),
-            ("an upload to every node", sent.Length == Nodes),
-            ("every node", served == Nodes),
+            $"{gateway}health", $"{gateway}metrics", $"{gateway}v1/network/status", $"{gateway}v1/ledger/info", $"{Node}/v1/health",
+            $"{Node}/v1/blobs/{UnknownBlob}/status", $"{s3}/_walrus/health", $"{s3}/minio/health/live",
+            $"http://127.0.0.1:{network.DashboardPort}/",
         ];
-        return [.. steps.Where(static step => !step.IsThere).Select(static step => step.Step)];
+        foreach (string url in polls)
+            await SendAsync($"GET {url}", caller: null);
+        await DevelopmentControls.AdvanceAsync(network.Gateway, epochs: 1);
+        await Until("the epoch change is traced", () => network.Collector.Spans.Any(static span => span.Name == "change epoch"));
+        await Until("the clock's request is traced", () => network.Collector.Spans.Any(static span => span.Name.Contains("clock")));
+
+        // The other tests of this class send a traceparent with each request, except to create their buckets.
+        Assert.DoesNotContain(
+            network.Collector.Spans.Where(static span => span.Parent.IsEmpty).Select(static span => span.Name).Distinct(),
+            static name => name is not ("change epoch" or "POST /dev/v1/clock/advance")
+                && !name.StartsWith("CreateBucket ", StringComparison.Ordinal));
     }
 
-    /// <summary>Returns the spans of the trace that begins with the store request.</summary>
-    private TracedSpan[] Store()
+    [Theory]
+    [InlineData("true")]
+    [InlineData("false")]
+    public async Task One_option_adds_background_work_and_each_grain_call_once(string orleansPropagates)
     {
-        TracedSpan? request =
-            network.Collector.Spans.FirstOrDefault(static span => span.Parent.IsEmpty && span.Text("url.path") == "/v1/blobs");
-        return request is null ? [] : [.. network.Collector.Spans.Where(span => span.Trace == request.Trace)];
+        await using WatchedNetwork verbose = new()
+        {
+            Variables = { ["Walrus__TraceAll"] = "true", ["Orleans__EnableDistributedTracing"] = orleansPropagates },
+        };
+        await verbose.InitializeAsync();
+        await verbose.StoreAndReadAsync(seed: 8);
+        await Until("a store is traced", () => verbose.Collector.Spans.Any(static span => span.Name == "PUT /v1/blobs"));
+
+        Dictionary<ByteString, TracedSpan> spans = verbose.Collector.Spans.ToDictionary(static span => span.Id);
+        ByteString store = spans.Values.First(static span => span.Name == "PUT /v1/blobs").Trace;
+        TracedSpan[] calls = [.. spans.Values.Where(static span => span.Source.StartsWith("Microsoft.Orleans", StringComparison.Ordinal))];
+        Assert.Contains(calls, static call => call.Parent.IsEmpty);
+        Assert.Contains(calls, call => call.Trace == store && call.Name.Contains("ILedgerGrain/SubmitAsync", StringComparison.Ordinal));
+        Assert.Contains(spans.Values, span => span.Trace == store && span.Name == "order transaction");
+        Assert.DoesNotContain(calls, call =>
+            spans.TryGetValue(call.Parent, out TracedSpan? parent) && (parent.Name, parent.Span.Kind) == (call.Name, call.Span.Kind));
+    }
+
+    private static void AssertIsStore(TracedSpan[] trace, Caller caller, string name)
+    {
+        TracedSpan request = Assert.Single(trace, span => span.Parent == caller.Span);
+        Assert.Equal(name, request.Name);
+        Assert.Equal(Steps, ChildrenOf(request).Select(static span => span.Name));
+        TracedSpan[] uploads = ChildrenOf(trace.Single(static span => span.Name == "upload"));
+        Assert.Equal(Nodes, uploads.DistinctBy(static span => span.Text("walrus.node")).Count());
+        Assert.All(uploads, upload => Assert.Equal(("upload to node", "store at node"), (upload.Name, ChildrenOf(upload).Single().Name)));
+        Assert.Equal(1 + Steps.Length + (2 * Nodes), trace.Length);
+
+        TracedSpan[] ChildrenOf(TracedSpan parent) => [.. trace.Where(span => span.Parent == parent.Id)];
+    }
+
+    private static async Task SendAsync(string line, Caller? caller, byte[]? body = null)
+    {
+        using HttpClient http = new();
+        using HttpRequestMessage request = new(HttpMethod.Parse(line.Split(' ')[0]), line.Split(' ')[1]);
+        request.Content = body is null ? null : new ByteArrayContent(body);
+        foreach ((string name, string value) in caller?.Headers ?? [])
+            request.Headers.Add(name, value);
+        (await http.SendAsync(request)).Dispose();
+    }
+
+    /// <summary>Also makes a put, because the first one of a server stores a snapshot of the names in its trace.</summary>
+    private async Task CreateBucketAsync(string name)
+    {
+        await network.S3.CallAsync($"PUT /{name}");
+        await network.S3.CallAsync($"PUT /{name}/first", "first", new Caller().Headers);
+    }
+
+    private async Task<TracedSpan> WaitForRequestAsync(Caller caller)
+    {
+        await Until("the request is traced", () => network.Collector.Spans.Any(span => span.Parent == caller.Span));
+        return network.Collector.Spans.Single(span => span.Parent == caller.Span);
+    }
+
+    /// <summary>Returns a store's spans in the order in which they ended. Slow nodes may finish after the request.</summary>
+    private async Task<TracedSpan[]> WaitForStoreAsync(Caller caller)
+    {
+        await WaitForRequestAsync(caller);
+        IEnumerable<TracedSpan> trace = network.Collector.Spans.Where(span => span.Trace == caller.Trace);
+        await Until("every upload is traced", () => trace.Count(static span => span.Name == "upload to node") == Nodes);
+        return [.. trace];
+    }
+
+    /// <summary>The span of an application that calls the server.</summary>
+    private sealed class Caller(bool isRecorded = true)
+    {
+        public ByteString Trace { get; } = ByteString.CopyFrom(Convert.FromHexString(ActivityTraceId.CreateRandom().ToHexString()));
+
+        public ByteString Span { get; } = ByteString.CopyFrom(Convert.FromHexString(ActivitySpanId.CreateRandom().ToHexString()));
+
+        public Dictionary<string, string> Headers => new()
+        {
+            ["traceparent"] = $"00-{Convert.ToHexStringLower(Trace.Span)}-{Convert.ToHexStringLower(Span.Span)}-0{(isRecorded ? 1 : 0)}",
+        };
     }
 }

@@ -13,21 +13,31 @@ public sealed class WatchedNetwork : IAsyncLifetime
 
     internal HttpClient Gateway => _server.Gateway;
 
+    internal S3Probe S3 => new(_data.Path);
+
+    internal ServerPorts Ports { get; } = ServerPorts.Find();
+
+    internal int DashboardPort { get; } = FreePorts.Take();
+
+    /// <summary>The variables that replace or add to those of Aspire.</summary>
+    internal Dictionary<string, string> Variables { get; } = [];
+
     public async ValueTask InitializeAsync()
     {
         Collector = await TraceCollector.StartAsync();
-        ServerPorts ports = ServerPorts.Find();
         Dictionary<string, string> environment = new()
         {
             ["OTEL_EXPORTER_OTLP_ENDPOINT"] = Collector.Address.AbsoluteUri,
             ["OTEL_EXPORTER_OTLP_PROTOCOL"] = "http/protobuf",
             ["OTEL_BSP_SCHEDULE_DELAY"] = "100",
+            ["OTEL_TRACES_SAMPLER"] = "always_on",
             ["Orleans__EnableDistributedTracing"] = "true",
         };
+        foreach ((string name, string value) in Variables)
+            environment[name] = value;
         _server = await ServerProcessHandle.StartAsync(
-            ServerProcessHandle.Arguments(
-                ports, _data.Path, "--shards", "10", "--roles", "node,gateway,s3", "--s3-port", $"{FreePorts.Take()}"),
-            environment, ports.Gateway);
+            ServerProcessHandle.Arguments(Ports, _data.Path, "--shards", "10", "--dashboard-port", $"{DashboardPort}"),
+            environment, Ports.Gateway);
     }
 
     public async ValueTask DisposeAsync()
@@ -51,7 +61,7 @@ public sealed class WatchedNetwork : IAsyncLifetime
     /// <summary>Makes S3 export its metrics. A request opens its database, and advancing the clock triggers its maintenance.</summary>
     internal async Task UseS3Async()
     {
-        await new S3Probe(_data.Path).SendAsync(HttpMethod.Get, "/");
+        await S3.SendAsync(HttpMethod.Get, "/");
         using HttpResponseMessage answer = await Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 1 });
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
