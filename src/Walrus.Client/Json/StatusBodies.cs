@@ -219,8 +219,15 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("The ids of some blobs that its nodes cannot recover.")] string[]? UnreadableBlobs = null,
     [OmitNull, Description("Sent only between processes, for the network's disk usage and room.")] ProcessSpaceBody? Space = null,
     [OmitNull, Description("Absent if it has no ledger to lose, or runs a release before 1.4.")] RecoveryBody? Recovery = null,
-    [OmitNull, Description("Sent only between processes. The network's warnings include these.")] string[]? Warnings = null)
+    [OmitNull, Description("Sent only between processes. The network's warnings include these.")] string[]? Warnings = null,
+    [OmitNull, Description("The Aspire resource that it belongs to.")] string? Resource = null)
 {
+    /// <summary>Calls each process by the name of its resource, unless that name would fit another process too.</summary>
+    public static IEnumerable<ProcessStatusBody> NameByResource(IReadOnlyCollection<ProcessStatusBody> processes) =>
+        from process in processes
+        let isUnique = processes.Count(other => other.Resource == process.Resource || other.Name == process.Resource) == 1
+        select process.Resource is { } resource && isUnique ? process with { Name = resource } : process;
+
     public string DescribeState() => !Answers ? "no answer" : Problems.Length == 0 ? "healthy" : "degraded";
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
@@ -89,8 +90,11 @@ internal sealed class ProcessProblems(
             accounts["gateway"] = parts.Account.Address;
         if (parts.S3 is { } s3)
             accounts["s3"] = s3.Setup.Key.Account.Address;
-        string name = instance as string ?? services.GetRequiredService<ILocalSiloDetails>().Name;
-        return new ProcessIdentity(name, [.. from role in roles where role.IsOn select role.Name], accounts);
+        IConfiguration settings = services.GetRequiredService<IConfiguration>();
+        (string name, string? resource) = ProcessNames.Choose(
+            instance as string ?? services.GetRequiredService<ILocalSiloDetails>().Name,
+            settings["OTEL_SERVICE_NAME"], settings["OTEL_RESOURCE_ATTRIBUTES"]);
+        return new ProcessIdentity(name, [.. from role in roles where role.IsOn select role.Name], accounts, resource);
     }
 
     private void WatchGateway()

@@ -282,7 +282,7 @@ internal sealed class NetworkSurvey(
             if (answer is not null)
                 _known[answer.Name] = (answer, silo, now);
             ProcessStatusBody? last = _known.Values.FirstOrDefault(known => known.Silo.Equals(silo)).Report;
-            found.Add(answer ?? Silent(last?.Name ?? silo.Endpoint.ToString(), last?.Roles ?? []));
+            found.Add(answer ?? Silent(last?.Name ?? silo.Endpoint.ToString(), last));
         }
 
         foreach ((string name, (ProcessStatusBody report, _, long seen)) in _known)
@@ -290,13 +290,18 @@ internal sealed class NetworkSurvey(
             if (clock.Underlying.GetElapsedTime(seen) > GoneMemory)
                 _known.Remove(name);
             else if (!report.Roles.Contains("node") && found.All(process => process.Name != name))
-                found.Add(Silent(name, report.Roles));
+                found.Add(Silent(name, report));
         }
 
-        return [.. found.OrderBy(static process => process.Name.Length).ThenBy(static process => process.Name, StringComparer.Ordinal)];
+        return
+        [
+            .. ProcessStatusBody.NameByResource(found)
+                .OrderBy(static process => process.Name.Length).ThenBy(static process => process.Name, StringComparer.Ordinal),
+        ];
     }
 
-    private static ProcessStatusBody Silent(string name, string[] roles) => new(name, Answers: false, roles, IsOrderer: false, 0, [], []);
+    private static ProcessStatusBody Silent(string name, ProcessStatusBody? last) =>
+        new(name, Answers: false, last?.Roles ?? [], IsOrderer: false, 0, [], [], Resource: last?.Resource);
 
     private async Task<ProcessStatusBody?> QueryProcessAsync(SiloAddress silo)
     {

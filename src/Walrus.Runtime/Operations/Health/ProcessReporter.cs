@@ -8,10 +8,12 @@ using Walrus.Grains.Time;
 namespace Walrus.Grains.Health;
 
 /// <summary>A process as it appears in the network's status.</summary>
-/// <param name="Name">The process's name, as used in metrics and traces.</param>
+/// <param name="Name">The process's name, which is unique in the cluster. It contains the instance id of its metrics and traces.</param>
 /// <param name="Roles">The process's roles.</param>
 /// <param name="Accounts">The account that each role pays from.</param>
-internal sealed record ProcessIdentity(string Name, string[] Roles, IReadOnlyDictionary<string, Address> Accounts);
+/// <param name="Resource">The name of the process's Aspire resource, which its replicas share.</param>
+internal sealed record ProcessIdentity(
+    string Name, string[] Roles, IReadOnlyDictionary<string, Address> Accounts, string? Resource = null);
 
 /// <summary>Describes the disks of this process's nodes, without waiting for any of them.</summary>
 internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskBody[]?> ListDisks, Func<FreeSpace[]?> MeasureFreeSpace);
@@ -58,7 +60,7 @@ internal sealed class ProcessReporter(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
             [.. identity.Accounts.Select(account =>
                 new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
-            problems, running, entries, listed, devices, unreadable, space, copies, warnings?.Texts));
+            problems, running, entries, listed, devices, unreadable, space, copies, warnings?.Texts, identity.Resource));
     }
 
     private JobBody Describe(JobStatus job)
