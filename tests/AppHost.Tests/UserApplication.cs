@@ -31,17 +31,18 @@ internal sealed class UserApplication(DistributedApplication application) : IAsy
     {
         DistributedApplication built = builder.Build();
         UserApplication started = new(built);
+        started._processes.AddRange(builder.Resources.OfType<ExecutableResource>().Select(static process => process.Name));
         try
         {
             using CancellationTokenSource limit = new(Limit);
             await built.StartAsync(limit.Token);
-            started._processes.AddRange(builder.Resources.OfType<ExecutableResource>().Select(static process => process.Name));
             return started;
         }
-        catch
+        catch (Exception exception)
         {
+            string states = string.Concat(started._processes.Select(name => $"\n{name}: {Describe(started.Find(name))}"));
             await built.DisposeAsync();
-            throw;
+            throw new InvalidOperationException($"The application did not start.{states}", exception);
         }
     }
 

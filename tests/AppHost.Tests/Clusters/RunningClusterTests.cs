@@ -67,9 +67,9 @@ public sealed partial class RunningClusterTests : PublishingTest
     public async Task A_cluster_runs_on_Azure_storage()
     {
         await using AzuriteServer azurite = new();
-        string account = await azurite.GetConnectionStringAsync();
+        (string tables, string blobs) = (await azurite.StartTablesAsync(), await azurite.GetConnectionStringAsync());
 
-        await RestartAsync(storage => storage.WithAzureStorage(Connect(storage, "tables", account), Connect(storage, "blobs", account)));
+        await RestartAsync(storage => storage.WithAzureStorage(Connect(storage, "tables", tables), Connect(storage, "blobs", blobs)));
 
         Assert.False(Directory.Exists(Path.Combine(Folder, "data", "ledger")));
     }

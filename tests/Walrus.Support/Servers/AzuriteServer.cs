@@ -14,6 +14,7 @@ public sealed class AzuriteServer : IAsyncDisposable
 
     private readonly int _port = FreePorts.Take();
     private readonly Lazy<Task<Process>> _started;
+    private Process? _tables;
     private int _containers;
 
     public AzuriteServer() => _started = new Lazy<Task<Process>>(StartAsync);
@@ -36,6 +37,18 @@ public sealed class AzuriteServer : IAsyncDisposable
         return $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};BlobEndpoint=http://127.0.0.1:{_port}/{Account};";
     }
 
+    /// <summary>Starts the table service, and returns its connection string.</summary>
+    public async Task<string> StartTablesAsync()
+    {
+        Needs.Check(Tool.Azurite);
+        int port = FreePorts.Take();
+        _tables = await ServerProcess.StartAsync(
+            ServerProcess.Find("azurite-table", "Azurite", FoldersOfPackages()),
+            ["--tableHost", "127.0.0.1", "--tablePort", $"{port}", "--inMemoryPersistence", "--silent", "--disableTelemetry"],
+            listens: "successfully");
+        return $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};TableEndpoint=http://127.0.0.1:{port}/{Account};";
+    }
+
     /// <summary>Returns a client for a uniquely named container that does not exist yet.</summary>
     public async Task<BlobContainerClient> GetContainerAsync() =>
         new(await GetConnectionStringAsync(), $"test-{Interlocked.Increment(ref _containers)}");
@@ -44,6 +57,8 @@ public sealed class AzuriteServer : IAsyncDisposable
     {
         if (_started.IsValueCreated)
             await ServerProcess.KillAsync(await _started.Value);
+        if (_tables is not null)
+            await ServerProcess.KillAsync(_tables);
     }
 
     private Task<Process> StartAsync() => ServerProcess.StartAsync(
