@@ -29,16 +29,16 @@ internal static class ServerHealth
     private static async Task<HealthCheckResult> CheckNetworkAsync(string gateway, CancellationToken cancellationToken)
     {
         HealthCheckResult process = await CheckProcessAsync(gateway, cancellationToken);
-        if (process.Status == HealthStatus.Unhealthy)
-            return process;
-
         using HttpResponseMessage response = await LocalHttp.GetAsync($"{gateway}/v1/network/status", cancellationToken);
         string text = await response.Content.ReadAsStringAsync(cancellationToken);
         if (!response.IsSuccessStatusCode)
-            return HealthCheckResult.Unhealthy($"The gateway cannot tell the network's status: {text}");
+            return HealthCheckResult.Unhealthy(process.Description ?? $"The gateway cannot tell the network's status: {text}");
+
         using JsonDocument json = JsonDocument.Parse(text);
         NetworkStatusBody status = ApiJson.Read<NetworkStatusBody>(json.RootElement);
-        return new HealthCheckResult(Enum.Parse<HealthStatus>(status.Status), string.Join(' ', Explain(status)));
+        // A gateway that refuses requests, such as a drained one, leaves the application without storage.
+        HealthStatus health = process.Status == HealthStatus.Unhealthy ? process.Status : Enum.Parse<HealthStatus>(status.Status);
+        return new HealthCheckResult(health, string.Join(' ', Explain(status)));
     }
 
     private static IEnumerable<string> Explain(NetworkStatusBody status)
