@@ -132,9 +132,10 @@ public static class ActorExtensions
         return services;
     }
 
-    /// <summary>Configures grain placement and the serialization of exceptions between silos.</summary>
+    /// <summary>Configures the grains' names and placement, and the serialization of exceptions between silos.</summary>
     private static void AddGrainCalls(this IServiceCollection services)
     {
+        GrainNames.AddTo(services);
         services.AddPlacementDirector<NodePinned, NodePinnedDirector>();
         services.AddSingleton<ClusterNodes>();
         services.AddSingleton<ClusterRelease>();

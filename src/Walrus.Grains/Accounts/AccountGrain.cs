@@ -1,5 +1,6 @@
 using Orleans.Placement;
 using Walrus.Grains.Contracts.Accounts;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Ledger;
@@ -9,6 +10,7 @@ namespace Walrus.Grains.Ledger;
 /// needs no network calls.
 /// </summary>
 [PreferLocalPlacement]
+[WalrusGrain("account")]
 internal sealed class AccountGrain(NetworkClock clock) : Grain, IAccountGrain
 {
     private readonly NonceLeases _leases = new(clock.Underlying);

@@ -2,6 +2,7 @@ using Orleans.Placement;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Blobs;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Blobs;
@@ -21,6 +22,7 @@ namespace Walrus.Grains.Blobs;
 /// second payment. The grain activates on the first gateway that stores the blob, so an uncontended store makes only local calls.
 /// </remarks>
 [PreferLocalPlacement]
+[WalrusGrain("blob")]
 internal sealed partial class BlobGrain(LedgerReplica replica, ILedgerOrderer ledger, NetworkClock clock)
     : Grain, IBlobStoreGrain, IBlobStepsGrain
 {

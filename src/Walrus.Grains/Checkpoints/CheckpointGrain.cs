@@ -12,6 +12,7 @@ namespace Walrus.Grains.Checkpoints;
 /// <summary>
 /// Collects checkpoints for all processes. Callers for the same height share one operation, and the newest result is cached.
 /// </summary>
+[WalrusGrain("checkpoint")]
 internal sealed class CheckpointGrain(CheckpointGatherer gatherer, LedgerReplica replica, ICheckpointStore store, NetworkClock clock)
     : Grain, ICheckpointGrain
 {

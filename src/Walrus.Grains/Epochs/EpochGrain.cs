@@ -46,6 +46,7 @@ internal interface IChallengeRounds : IGrainWithIntegerKey
 /// Each process's <see cref="EpochDriver"/> wakes the grain. The grain persists nothing and reads the local replica on every call, so a
 /// crash, a duplicate activation or a race with another operator costs only a rejected transaction.
 /// </remarks>
+[WalrusGrain("epoch")]
 internal sealed partial class EpochGrain(
     LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ISiloStatusOracle silos, ExpiryGuard expiry,
     ILogger<EpochGrain> logger)

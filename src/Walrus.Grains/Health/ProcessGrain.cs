@@ -2,11 +2,13 @@ using System.Text.Json;
 using Orleans.Placement;
 using Orleans.Runtime.Placement;
 using Walrus.Client.Json;
+using Walrus.Grains.Placement;
 
 namespace Walrus.Grains.Health;
 
 /// <summary>Reports the status of its own process to the other processes of the cluster.</summary>
 [SiloPinned, Immovable]
+[WalrusGrain("process")]
 internal sealed class ProcessGrain(ProcessReporter reporter) : Grain, IProcessGrain
 {
     public Task<string> ReportAsync() =>

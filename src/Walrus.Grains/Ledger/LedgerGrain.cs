@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.Placement;
 using Walrus.Client.Watching;
 using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Storage.Journals;
 
@@ -13,6 +14,7 @@ namespace Walrus.Grains.Ledger;
 /// position, and the losing activation deactivates itself.
 /// </summary>
 [KeepAlive, Immovable]
+[WalrusGrain("ledger")]
 internal sealed class LedgerGrain(
     ILedgerJournal journal, LedgerFounding founding, LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options,
     TransactionPool pool, ILocalSiloDetails self, ILogger<LedgerGrain> logger, JournalProbe? probe = null)

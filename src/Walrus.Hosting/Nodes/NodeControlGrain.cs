@@ -8,6 +8,7 @@ namespace Walrus.Hosting.Nodes;
 
 /// <summary>Controls a storage node from the process that hosts it.</summary>
 [NodePinned]
+[WalrusGrain("nodecontrol")]
 internal sealed class NodeControlGrain(
     IEnumerable<StorageNodeHost> hosts, NodeScrubs scrubs, ChallengeMembers challenges,
     DevelopmentMode development) : Grain, INodeControlGrain

@@ -47,6 +47,7 @@ public static class OrleansDefaults
     {
         ArgumentNullException.ThrowIfNull(configuration);
         ArgumentNullException.ThrowIfNull(warn);
+        SqliteGrainStorageProvider.AcceptShortName(configuration);
         PreparePostgres(configuration);
         SqliteDatabases.Prepare(configuration, new[] { Clustering, GrainStorage, Reminders }.Select(configuration.GetSection), section =>
             ConnectionOf(section, configuration));

@@ -17,11 +17,19 @@ namespace Walrus.Hosting;
 /// </summary>
 internal sealed class SqliteGrainStorageProvider : IProviderBuilder<ISiloBuilder>
 {
-    /// <summary>The provider's name in the configuration.</summary>
-    public const string ProviderType = "Sqlite";
+    /// <summary>The provider's name. It has a prefix, because Orleans also offers it to an application's own silos.</summary>
+    public const string ProviderType = "Walrus.Sqlite";
 
     /// <summary>The name of SQLite in Orleans' ADO.NET providers; they load Microsoft.Data.Sqlite.</summary>
     public const string Invariant = "System.Data.SQLite";
+
+    /// <summary>Selects this provider wherever the configuration of one of our silos asks for "Sqlite".</summary>
+    public static void AcceptShortName(IConfigurationManager configuration) => configuration.AddInMemoryCollection(
+    [
+        .. from storage in configuration.GetSection("Orleans:GrainStorage").GetChildren()
+           where storage["ProviderType"] == "Sqlite"
+           select KeyValuePair.Create($"{storage.Path}:ProviderType", (string?)ProviderType),
+    ]);
 
     /// <inheritdoc/>
     public void Configure(ISiloBuilder builder, string? name, IConfigurationSection configurationSection)

@@ -29,6 +29,7 @@ internal interface IKeeperGrain : IGrainWithStringKey
 /// </summary>
 /// <remarks>The grain is activated on the caller's silo, because only processes that run a keeper have the key.</remarks>
 [PreferLocalPlacement]
+[WalrusGrain("keeper")]
 internal sealed class KeeperGrain(
     Chain chain, KeeperSettings settings, ChainMonitor monitor, EscrowIndex index, Planner planner, KeeperBlobs blobs,
     LightClientMaintenance maintenance,

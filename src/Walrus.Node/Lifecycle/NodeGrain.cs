@@ -35,6 +35,7 @@ internal interface IOwnNode : IGrainWithStringKey
 /// <see cref="NodeFollower"/>. The decision to sign depends only on the replica, the shard table and the store.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
+[WalrusGrain("node")]
 internal sealed class NodeGrain : Grain, INodeGrain, IOwnNode
 {
     // Orleans times out a call after this long, and a call that remained open would delay the silo's shutdown.

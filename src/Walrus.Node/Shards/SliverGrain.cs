@@ -38,6 +38,7 @@ internal interface IOwnShard : IGrainWithStringKey
 /// grain.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
+[WalrusGrain("sliver")]
 internal sealed class SliverGrain(
     LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, NodeHealers healers, ChallengeMembers challenges)
     : Grain, ISliverGrain, IOwnShard

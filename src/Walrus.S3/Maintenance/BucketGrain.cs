@@ -29,6 +29,7 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 /// </summary>
 /// <remarks>The grain activates on the caller's silo, because only processes with the role s3 have the database and the key.</remarks>
 [PreferLocalPlacement]
+[WalrusGrain("bucket")]
 internal sealed class BucketGrain(
     FilePacker packer, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
     CatalogFence fence, ErasedSnapshots erased, BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics,

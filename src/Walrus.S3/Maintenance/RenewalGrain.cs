@@ -19,6 +19,7 @@ internal interface IRenewalGrain : IGrainWithStringKey
 /// <summary>Runs one round at a time in the whole cluster, so that processes do not pay fees to race each other.</summary>
 /// <remarks>The grain activates on the caller's silo, because only processes with the role s3 have the database and the key.</remarks>
 [PreferLocalPlacement]
+[WalrusGrain("renewal")]
 internal sealed class RenewalGrain(
     BlobRenewals renewals, CatalogFence fence, S3Health health, LedgerReplica replica, IHostApplicationLifetime lifetime)
     : Grain, IRenewalGrain

@@ -23,6 +23,7 @@ internal interface IWebhookGrain : IGrainWithStringKey
 /// </summary>
 /// <remarks>The grain activates on the caller's silo, because only processes with the role s3 have the database and the URL.</remarks>
 [PreferLocalPlacement]
+[WalrusGrain("webhook")]
 internal sealed class WebhookGrain(
     S3Setup setup, CatalogDatabase catalog, CatalogFence fence, WebhookClient client, S3Metrics metrics, LedgerReplica replica,
     NetworkClock clock, IHostApplicationLifetime lifetime) : Grain, IWebhookGrain

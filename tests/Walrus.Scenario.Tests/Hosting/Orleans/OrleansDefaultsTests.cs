@@ -56,13 +56,24 @@ public sealed class OrleansDefaultsTests
     }
 
     [Fact]
+    public async Task The_provider_type_Sqlite_selects_our_provider_in_our_silos()
+    {
+        using TemporaryFolder folder = Sqlite.CreateFolder();
+        await using InProcessTestCluster cluster = await TestSilo.StartAsync(
+            folder.Path,
+            ("Orleans:GrainStorage:Default:ProviderType", "Sqlite"),
+            ("Orleans:GrainStorage:Default:ConnectionString", $"Data Source={folder.Of(OrleansDefaults.FileName)}"));
+        Assert.Equal(1, await cluster.Client.GetGrain<ICounterGrain>("a").AddAsync(1));
+    }
+
+    [Fact]
     public void Defaults_are_applied_only_to_missing_sections()
     {
         using TemporaryFolder folder = Sqlite.CreateFolder();
         using ConfigurationManager configuration = new();
         configuration["Orleans:Reminders:ProviderType"] = "Redis";
         OrleansDefaults.Apply(configuration, folder.Path);
-        Assert.Equal("Sqlite", configuration["Orleans:GrainStorage:Default:ProviderType"]);
+        Assert.Equal("Walrus.Sqlite", configuration["Orleans:GrainStorage:Default:ProviderType"]);
         Assert.Equal("Redis", configuration["Orleans:Reminders:ProviderType"]);
         Assert.Null(configuration["Orleans:Reminders:ConnectionString"]);
     }
