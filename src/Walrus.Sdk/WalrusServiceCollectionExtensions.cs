@@ -6,6 +6,8 @@ namespace Walrus;
 /// <summary>Registers a <see cref="WalrusClient"/>.</summary>
 public static class WalrusServiceCollectionExtensions
 {
+    private const string ClientName = "Walrus";
+
     /// <summary>Registers a singleton client for a gateway, and returns the builder of its HTTP client.</summary>
     public static IHttpClientBuilder AddWalrusClient(
         this IServiceCollection services, Uri gateway, Action<WalrusClientOptions>? configure = null)
@@ -16,10 +18,14 @@ public static class WalrusServiceCollectionExtensions
         return Register(services, serviceKey: null, gateway, options);
     }
 
+    /// <summary>Returns whether <see cref="Register"/> gives this name to an HTTP client.</summary>
+    internal static bool IsClientName(string? name) =>
+        name == ClientName || name?.StartsWith($"{ClientName}_", StringComparison.Ordinal) == true;
+
     internal static IHttpClientBuilder Register(IServiceCollection services, string? serviceKey, Uri gateway, WalrusClientOptions options)
     {
         WalrusClient.RequireGateway(gateway);
-        string name = serviceKey is null ? "Walrus" : $"Walrus_{serviceKey}";
+        string name = serviceKey is null ? ClientName : $"{ClientName}_{serviceKey}";
         services.AddKeyedSingleton(
             serviceKey, (provider, _) => new WalrusClient(provider.GetRequiredService<IHttpClientFactory>().CreateClient(name), options));
         return services.AddHttpClient(name, http => (http.BaseAddress, http.Timeout) = (gateway, Timeout.InfiniteTimeSpan))

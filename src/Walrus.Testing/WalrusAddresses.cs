@@ -6,4 +6,7 @@ public sealed record WalrusAddresses(Uri Gateway)
 {
     /// <summary>The S3 interface.</summary>
     public Uri S3 { get; init; } = null!;
+
+    /// <summary>The dashboard, or null if it was not asked for.</summary>
+    public Uri? Dashboard { get; init; }
 }

@@ -101,9 +101,12 @@ public sealed partial class WalrusNetwork
         (WalrusTestOperator? owner, string folder) = (Operators.ElementAtOrDefault(number), FolderOf(number));
         bool hasGateway = number == 0 || owner is not null;
         HostedNode[] nodes = [.. Enumerable.Range(0, _stores.Length).Where(index => index % Processes == number).Select(Hosted)];
-        NetworkClock clock = owner is null ? new(TimeProvider.System, _options.StartTime) : new(owner.Time);
+        NetworkClock clock = owner is null
+            ? new(TimeProvider.System, _options.StartTime) { IsCalendar = _options.LikeProduction }
+            : new(owner.Time) { IsCalendar = _options.LikeProduction };
         clock.Deadlines = _deadlines;
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
+        _log.Attach(builder.Logging, number);
         builder.AddServiceDefaults();
         builder.Services.CollectOnlyOwnMetrics();
         OrleansDefaults.Apply(builder.Configuration, folder);

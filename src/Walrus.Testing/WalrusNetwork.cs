@@ -16,7 +16,9 @@ using Walrus.Gateway.Payments;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting;
+using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Process;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
@@ -55,7 +57,8 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     private readonly ConcurrentDictionary<int, InProcessSiloHandle> _silos = [];
     private readonly ConcurrentDictionary<int, InProcessTestCluster> _clusters = [];
     private readonly ConcurrentQueue<string> _faults = new();
-    private readonly ConcurrentQueue<GatewayHost> _listeners = new();
+    private readonly ConcurrentQueue<IAsyncDisposable> _listeners = new();
+    private readonly TestLog _log;
     private readonly Random _random;
     private readonly HttpClient _http;
     private InProcessTestCluster _cluster = null!;
@@ -64,6 +67,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     private WalrusNetwork(WalrusNetworkOptions options)
     {
         _options = options;
+        _log = new TestLog(options.Log);
         _transport = options.Transport ?? new MemoryTransport();
         _keys = new KeyRing(folder: null, options.Seed);
         _stores = [.. Enumerable.Range(0, options.Nodes + options.Newcomers).Select(_ => options.CreateStore())];
@@ -79,8 +83,8 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
                 Gateways = options.Operators,
                 OrdersByCommittee = options is { Operators: > 1, StartsWithOneOrderer: false },
                 Development = true,
-                OpenNetwork = options.OpenNetwork || options.KeepsShards,
-                KeepsShards = options.KeepsShards,
+                OpenNetwork = options.OpenNetwork || options.KeepsShards || options.LikeProduction,
+                KeepsShards = options.KeepsShards || options.LikeProduction,
                 WithoutNewRules = options.WithoutNewRules,
             },
             _keys);
@@ -203,6 +207,26 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         return new WalrusAddresses(new Uri(host.Application.Urls.Single())) { S3 = await S3.ListenAsync() };
     }
 
+    /// <inheritdoc cref="ListenAsync()"/>
+    /// <param name="withDashboard">Whether to open the dashboard too, at <see cref="WalrusAddresses.Dashboard"/>.</param>
+    public async Task<WalrusAddresses> ListenAsync(bool withDashboard)
+    {
+        WalrusAddresses addresses = await ListenAsync();
+        if (!withDashboard)
+            return addresses;
+        DashboardParts parts = new(new IPEndPoint(IPAddress.Loopback, 0), IsPortGiven: true, addresses.Gateway.Port);
+        DashboardHost host = new(Services(0), parts) { S3 = S3.Listener };
+        _listeners.Enqueue(host);
+        await host.StartAsync(CancellationToken.None);
+        return addresses with { Dashboard = host.Url };
+    }
+
+    /// <summary>Returns the results of the storage challenge of an epoch that has ended; by default, of the previous epoch.</summary>
+    /// <exception cref="InvalidOperationException">The epoch has not ended, or had no challenge.</exception>
+    public Task<WalrusChallenge> GetChallengeAsync(Epoch? epoch = null, CancellationToken cancellationToken = default) =>
+        WalrusChallenge.ReadAsync(
+            this, Services(0).GetRequiredService<LedgerHistory>(), epoch ?? new Epoch(Clock.Read().Epoch.Value - 1), cancellationToken);
+
     /// <summary>Injects one fault into each of the given number of nodes. The seed determines the nodes and their faults.</summary>
     public async Task<IReadOnlyList<(WalrusTestNode Node, TestFault Fault)>> InjectFaultsAsync(int nodes)
     {
@@ -232,8 +256,10 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
             throw Failure($"Blob {blob} is not available. {unreadable.Message}", unreadable);
         }
 
-        BlobId read =
-            new BlobEncoder(new RedStuffParameters(_options.Shards)).ComputeMetadata(new MemoryBlobSource(bytes.ToArray())).BlobId;
+        EncodingType encoding = Ledger.Read(machine => machine.FindBlob(blob)?.EncodingType)
+            ?? throw Failure($"Blob {blob} is not available. It has ended while it was being read.");
+        BlobEncoder encoder = new(new RedStuffParameters(_options.Shards)) { EncodingType = encoding };
+        BlobId read = encoder.ComputeMetadata(new MemoryBlobSource(bytes.ToArray())).BlobId;
         if (read != blob)
             throw Failure($"Reading blob {blob} returned the bytes of blob {read}.");
     }
@@ -276,7 +302,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
         Walrus.Dispose();
         _http.Dispose();
         Gateway?.Dispose();
-        while (_listeners.TryDequeue(out GatewayHost? listener))
+        while (_listeners.TryDequeue(out IAsyncDisposable? listener))
             await listener.DisposeAsync();
         await S3.CloseAsync();
         await Task.WhenAll(_clusters.Values.Select(static cluster => cluster.DisposeAsync().AsTask()));
@@ -294,6 +320,7 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
             SqliteConnection.ClearPool(grainState);
         }
 
+        _log.Close();
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -312,7 +339,11 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
 
     internal MemoryTransport? Memory => _transport as MemoryTransport;
 
-    internal void Record(string fault) => _faults.Enqueue(fault);
+    internal void Record(string fault)
+    {
+        _faults.Enqueue(fault);
+        _log.Write($"Test: {fault}");
+    }
 
     internal int DrawSeed()
     {

@@ -11,6 +11,27 @@ namespace Walrus.Testing;
 /// <summary>Options for a <see cref="WalrusNetwork"/>.</summary>
 public sealed record WalrusNetworkOptions
 {
+    private static readonly DateTimeOffset FixedStart = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    private readonly DateTimeOffset? _startTime, _present;
+    private readonly TimeSpan? _epoch;
+
+    /// <summary>
+    /// Whether the network behaves like a new production server: it starts at the present time, and has daily epochs and production's
+    /// ledger rules. Its clock then also drives S3's dates, lifecycle rules, locks and keys. Signatures and presigned links follow the
+    /// machine's clock. <see cref="StartTime"/> and <see cref="Epoch"/> still apply if they are set.
+    /// </summary>
+    public bool LikeProduction
+    {
+        get => _present is not null;
+        init => _present = value ? DateTimeOffset.FromUnixTimeSeconds(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds()) : null;
+    }
+
+    /// <summary>
+    /// Receives the network's log entries until it is disposed, for example <c>output.WriteLine</c>. Calls never overlap.
+    /// </summary>
+    public Action<string>? Log { get; init; }
+
     /// <summary>The number of storage nodes.</summary>
     public int Nodes { get; init; } = 10;
 
@@ -64,13 +85,24 @@ public sealed record WalrusNetworkOptions
     public ulong Seed { get; init; } = 1;
 
     /// <summary>
-    /// The network's time at its start; by default 1 January 2026. Set it to the present if the code under test computes expiry dates
-    /// from the machine's clock. Several <see cref="Operators"/> always use that clock.
+    /// The network's time at its start; by default 1 January 2026, or the present with <see cref="LikeProduction"/>. Several
+    /// <see cref="Operators"/> always use the machine's clock.
     /// </summary>
-    public DateTimeOffset StartTime { get; init; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    public DateTimeOffset StartTime
+    {
+        get => _startTime ?? _present ?? FixedStart;
+        init => _startTime = value;
+    }
 
-    /// <summary>The duration of an epoch. Time advances only when the test advances it.</summary>
-    public TimeSpan Epoch { get; init; } = TimeSpan.FromHours(1);
+    /// <summary>
+    /// The duration of an epoch; by default an hour, or a day with <see cref="LikeProduction"/>. Time advances only when the test advances
+    /// it.
+    /// </summary>
+    public TimeSpan Epoch
+    {
+        get => _epoch ?? (LikeProduction ? TimeSpan.FromDays(1) : TimeSpan.FromHours(1));
+        init => _epoch = value;
+    }
 
     /// <summary>
     /// The options for scanning the nodes' disks for corruption. By default, nodes detect corruption only when they read the data.

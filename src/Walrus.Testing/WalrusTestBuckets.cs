@@ -19,10 +19,7 @@ using Walrus.S3.Protocol;
 namespace Walrus.Testing;
 
 /// <summary>The S3 interface of a test network. An SDK that accepts an HTTP handler can reach it without a port.</summary>
-/// <example><code>
-/// using AmazonS3Client s3 = new(network.S3.AccessKey, network.S3.SecretKey, new AmazonS3Config
-///     { ServiceURL = network.S3.Url, ForcePathStyle = true, HttpClientFactory = new InMemory(network.S3.CreateHandler()) });
-/// </code></example>
+/// <remarks>The package Walrus.Testing.S3 adds <c>CreateClient()</c>, which returns a client of the AWS SDK.</remarks>
 public sealed class WalrusTestBuckets
 {
     private readonly WalrusNetwork _network;
@@ -57,11 +54,14 @@ public sealed class WalrusTestBuckets
     public string SecretKey => Parts.Setup.RootKey.SecretKey;
 
     /// <summary>
-    /// The service URL to use with <see cref="CreateHandler"/>. For a real port, see <see cref="WalrusNetwork.ListenAsync"/>.
+    /// The service URL to use with <see cref="CreateHandler"/>. For a real port, see <see cref="WalrusNetwork.ListenAsync()"/>.
     /// </summary>
     public string Url { get; } = "http://localhost";
 
     internal S3Parts Parts { get; }
+
+    /// <summary>The newest listener on a port, or null if there is none.</summary>
+    internal S3Host? Listener => _listeners.LastOrDefault();
 
     /// <summary>Creates a handler that passes requests to S3 in memory. Any number of clients may share and dispose it.</summary>
     public HttpMessageHandler CreateHandler() => new MemoryHandler(_memory);
@@ -90,7 +90,9 @@ public sealed class WalrusTestBuckets
     /// <param name="policy">The JSON text of a policy that limits the key further.</param>
     /// <param name="name">A label for the key.</param>
     /// <param name="credentials">The key's id and secret, or null to generate them.</param>
-    /// <param name="expires">When the key expires. This is checked against the machine's clock, not the network's clock.</param>
+    /// <param name="expires">
+    /// When the key expires, by the network's clock with <see cref="WalrusNetworkOptions.LikeProduction"/>, and else by the machine's.
+    /// </param>
     /// <exception cref="ArgumentException">A property is invalid, or another key has the same id.</exception>
     public async Task<S3Credentials> CreateKeyAsync(
         IEnumerable<string>? buckets = null, bool readOnly = false, string? policy = null, string? name = null,

@@ -38,6 +38,9 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
     /// <summary>Whether the dashboard's URL is that of a proxy.</summary>
     public bool IsBehindProxy => parts.PublicUrl is not null;
 
+    /// <summary>The listener whose buckets the dashboard shows, if it is not among the process's services.</summary>
+    internal S3Host? S3 { get; init; }
+
     /// <inheritdoc/>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -95,6 +98,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         builder.AddListenerDefaults(services).StartNoTraces();
         ProcessHealth.AddTo(builder, services, ListenerRoles.Dashboard);
         SiteHosts sites = services.GetService<GatewayOptions>()?.Sites ?? SiteHosts.Default;
+        S3Host? s3 = S3 ?? services.GetService<S3Host>();
         builder.Services.AddWalrusDashboard(services, parts.Options with
         {
             GatewayPort = parts.GatewayPort,
@@ -103,8 +107,8 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
                 services.GetService<KeeperDependencies>() is null ? null : () => services.GetRequiredService<KeeperDriver>().Report,
             S3 = parts.Options.S3 with
             {
-                FindLocal = services.GetService<S3Host>() is { } s3 ? () => s3.LocalUrl : null,
-                FindRootKey = services.GetService<S3Host>() is null ? null : ReadRootKey,
+                FindLocal = s3 is null ? null : () => s3.LocalUrl,
+                FindRootKey = s3 is null ? null : ReadRootKey,
                 TrustLocal = _tls is null ? null : InternalTls.Pin(_tls.Internal.Fingerprint.Equals),
             },
             IsDevelopment = services.GetRequiredService<DevelopmentMode>().IsOn,

@@ -191,7 +191,7 @@ internal sealed class CatalogDatabase(
         CatalogSchema.AnnounceRelease(db, engine);
         CatalogIdentity? identity = null;
         db.Prefetch(CatalogIdentity.Query, row => (identity, db.LastId) = (CatalogIdentity.Read(row), row.GetInt64("last_id")));
-        EventBatch events = db.Events = new EventBatch(clock.Underlying.GetUtcNow(), setup.Settings);
+        EventBatch events = db.Events = new EventBatch(clock.Underlying.GetUtcNow(), clock.Calendar.GetUtcNow(), setup.Settings);
         if (_isUpgraded)
             events.Prefetch(db);
         foreach (PendingWrite write in batch)

@@ -7,7 +7,9 @@ namespace Walrus.S3.Catalog;
 /// Collects the changes of one commit, and writes events for those that a rule or a listener wants. The events commit together with the
 /// objects, so no acknowledged change lacks its event, and no write that was rolled back has one.
 /// </summary>
-internal sealed class EventBatch(DateTimeOffset now, S3Settings settings)
+/// <param name="now">The machine's time, for sequence numbers and subscriptions.</param>
+/// <param name="date">The time that the events state.</param>
+internal sealed class EventBatch(DateTimeOffset now, DateTimeOffset date, S3Settings settings)
 {
     private const int MaxUserAgentLength = 256;
 
@@ -138,7 +140,7 @@ internal sealed class EventBatch(DateTimeOffset now, S3Settings settings)
     {
         (Bucket bucket, string name, ObjectSummary version, bool isNoncurrent, EventOrigin origin) = change;
         bool isCreation = change.Headers is not null;
-        ObjectEvent described = new(name, now, bucket.Name, bucket.Owner, version.Key)
+        ObjectEvent described = new(name, date, bucket.Name, bucket.Owner, version.Key)
         {
             Size = isCreation ? version.Size : null,
             ETag = isCreation ? version.ETag.Trim('"') : null,

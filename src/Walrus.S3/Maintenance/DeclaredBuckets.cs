@@ -68,7 +68,7 @@ internal sealed partial class DeclaredBuckets(
     private async Task SaveAsync(SqlSession db, DeclaredBucket declared, BucketEncoding encoding)
     {
         Bucket? found = await db.FindBucketAsync(declared.Name);
-        Bucket bucket = found ?? new(Id: 0, declared.Name, S3Setup.RootUser, IsPublic: false, clock.Underlying.GetUtcNow());
+        Bucket bucket = found ?? new(Id: 0, declared.Name, S3Setup.RootUser, IsPublic: false, clock.Calendar.GetUtcNow());
         bucket = bucket with { Settings = declared.ApplyTo(bucket.Settings) };
         if (found is null)
             await db.InsertBucketAsync(bucket.CreatedAs(encoding));

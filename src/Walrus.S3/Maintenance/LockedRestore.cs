@@ -28,7 +28,7 @@ internal sealed class LockedRestore(
     /// <summary>The number of versions that the current or last restore has locked again.</summary>
     public long Secured => Volatile.Read(ref _secured);
 
-    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+    private DateTimeOffset Now => clock.Calendar.GetUtcNow();
 
     public async Task<S3LockedRestoreBody> RunAsync(S3LockedRestoreOrder order, CancellationToken cancellationToken)
     {

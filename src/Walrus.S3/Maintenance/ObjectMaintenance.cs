@@ -9,7 +9,7 @@ namespace Walrus.S3.Maintenance;
 
 /// <summary>
 /// Scans the versions of a bucket, resuming after a restart. It applies the lifecycle rules, and encrypts objects that are no longer
-/// public. Ages are measured with the machine's clock, like object timestamps.
+/// public. Ages are measured with <see cref="NetworkClock.Calendar"/>, like object timestamps.
 /// </summary>
 internal sealed class ObjectMaintenance(
     S3Setup setup, CatalogDatabase catalog, ProgressTable saved, ContentStore store, ContentReader reader, NetworkClock clock,
@@ -37,7 +37,7 @@ internal sealed class ObjectMaintenance(
 
     public int PagesPerStep { get; set; } = 50;
 
-    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+    private DateTimeOffset Now => clock.Calendar.GetUtcNow();
 
     public async Task<IEnumerable<long>> FindBusyBucketsAsync()
     {
@@ -103,8 +103,12 @@ internal sealed class ObjectMaintenance(
         await catalog.WriteAsync(db => ReplaceContentAsync(db, bucket, version.Summary.Id, copies), cancellationToken);
     }
 
-    /// <summary>Returns whether a scan is due. A bucket is scanned four times a day, and whenever its settings change.</summary>
+    /// <summary>
+    /// Returns whether a scan is due. A bucket is scanned four times a day, and whenever its settings change. Rules fall due at midnight,
+    /// and a test that has moved the calendar past it expects their effect at once.
+    /// </summary>
     private bool IsDue(Bucket bucket, Walk? last) => last is not { Position: null }
+        || (clock.IsCalendar && Now.UtcTicks / setup.Settings.Day.Ticks > last.Started.UtcTicks / setup.Settings.Day.Ticks)
         || (Now - last.Started).Duration() >= setup.Settings.Day / 4
         || (last.Revision != bucket.Settings.Revision && (Now - last.Started).Duration() >= last.FullPages * RestPerPage);
 

@@ -91,8 +91,8 @@ internal sealed partial class S3Health(
         if (state.Taken is { } taken)
             return (state, db.Now - taken);
 
-        // No snapshot has succeeded yet. Bucket timestamps use the machine's clock rather than the network's.
-        DateTimeOffset now = clock.Underlying.GetUtcNow();
+        // No snapshot has succeeded yet. Bucket timestamps use the calendar rather than the network's clock.
+        DateTimeOffset now = clock.Calendar.GetUtcNow();
         return (state, (await db.ListBucketsAsync()).Select(bucket => now - bucket.Created).DefaultIfEmpty().Max());
     }
 

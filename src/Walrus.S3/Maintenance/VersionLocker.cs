@@ -30,8 +30,7 @@ internal sealed class VersionLocker(
     /// <summary>A lock that is pending or has ended, with the extents of its version and of its records so far.</summary>
     private sealed record Work(LockRow Lock, StoredObject? Version, List<Extent> Extents, List<Extent> Records);
 
-    // Lock dates use the machine's clock.
-    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+    private DateTimeOffset Now => clock.Calendar.GetUtcNow();
 
     /// <summary>Waits until the network enforces the version's lock. Returns immediately if the lock is not in compliance mode.</summary>
     public async Task<ObjectSummary> SecureAsync(ObjectSummary version, CancellationToken cancellationToken)

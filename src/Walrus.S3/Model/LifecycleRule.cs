@@ -52,7 +52,7 @@ internal sealed class Lifecycle(BucketSettings settings, TimeSpan day)
     /// Whether a rule deletes this version. A current delete marker is deleted only if it is also the key's only version.
     /// </summary>
     /// <param name="newerNoncurrent">The number of versions between this version and the latest.</param>
-    /// <param name="now">The machine's time.</param>
+    /// <param name="now">The calendar's time.</param>
     public bool IsDue(ObjectSummary version, long newerNoncurrent, DateTimeOffset now) => version switch
     {
         { Superseded: { } since } => _rules.Any(rule =>

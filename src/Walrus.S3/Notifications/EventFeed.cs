@@ -38,7 +38,7 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
     {
         await catalog.RequireUpgradeAsync("Listening for events", cancellationToken);
         Admit(subscription.Key);
-        EventListener listener = new(this, catalog, Time, subscription);
+        EventListener listener = new(this, catalog, Time, clock.Calendar, subscription);
         try
         {
             await listener.StartAsync(cancellationToken);

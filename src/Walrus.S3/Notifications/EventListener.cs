@@ -4,7 +4,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Notifications;
 
 /// <summary>Follows the feed for one client, and selects the events that the client wants and may see.</summary>
-internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, TimeProvider time, Subscription subscription) : IDisposable
+internal sealed class EventListener(
+    EventFeed feed, CatalogDatabase catalog, TimeProvider time, TimeProvider calendar, Subscription subscription) : IDisposable
 {
     private const int TicksPerRenewal = 4;
 
@@ -15,7 +16,7 @@ internal sealed class EventListener(EventFeed feed, CatalogDatabase catalog, Tim
     // longer than its renewal period.
     private static readonly TimeSpan SubscriptionTime = TimeSpan.FromMinutes(3);
 
-    private readonly ListenerAccess _access = new(subscription, time);
+    private readonly ListenerAccess _access = new(subscription, calendar);
 
     // The last known state of each bucket. After a bucket is deleted, this state is used to check access to its final events.
     private readonly Dictionary<long, Bucket> _lastKnown = [];

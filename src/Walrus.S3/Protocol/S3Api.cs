@@ -42,7 +42,7 @@ internal sealed partial class S3Api(
         try
         {
             Identify(http);
-            request = new S3Request(http, setup, clock.Underlying.GetUtcNow());
+            request = new S3Request(http, setup, clock.Calendar.GetUtcNow());
             if (!HttpMethods.IsOptions(http.Request.Method))
                 http.Response.OnStarting(static state => CrossOrigin.AllowAsync((S3Request)state), request);
             if (MinioAdministration.IsCalledBy(request))

@@ -42,6 +42,15 @@ public sealed class NetworkClock : TimeProvider
     /// <summary>The machine's clock, guarded against jumps. Use it for waits that are unrelated to the network's time.</summary>
     public TimeProvider Underlying => _machine;
 
+    /// <summary>Whether this clock is also the <see cref="Calendar"/>. Only test networks set this.</summary>
+    internal bool IsCalendar { get; init; }
+
+    /// <summary>
+    /// The clock for the dates that S3's users see and set: those of objects, lifecycle rules, locks and keys. It is normally the
+    /// machine's. Signatures and timeouts never use it.
+    /// </summary>
+    internal TimeProvider Calendar => IsCalendar ? this : _machine;
+
     /// <summary>The timeouts that are measured in real time. Only test networks change them.</summary>
     internal Deadlines Deadlines { get; set; } = Deadlines.Production;
 

@@ -34,7 +34,7 @@ internal sealed class FormEndpoint(
         fields["bucket"] = request.BucketName;
 
         FormPolicy? policy = await AuthenticateAsync(request, fields);
-        policy?.Require(fields, request.Now);
+        policy?.Require(fields, clock.Underlying.GetUtcNow());
         UseAsHeaders(request, fields);
         request.RequireExpectedOwner("x-amz-expected-bucket-owner", request.Bucket);
         await access.DecideAsync(request, S3Action.PutObject, RequestKind.Store);

@@ -19,7 +19,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 internal sealed class MultipartEndpoints(
     S3Setup setup, CatalogDatabase catalog, PartReceiver receiver, VersionLocker locker, RequestBudget budget, NetworkClock clock)
 {
-    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+    private DateTimeOffset Now => clock.Calendar.GetUtcNow();
 
     public async Task CreateAsync(S3Request request)
     {

@@ -20,7 +20,7 @@ internal sealed class WriteEndpoints(
     private const long MaxHashedCopy = 5L << 30;
 
     // Use the machine's clock, because clients compare this time with the timestamps of their files.
-    private DateTimeOffset Now => clock.Underlying.GetUtcNow();
+    private DateTimeOffset Now => clock.Calendar.GetUtcNow();
 
     public Task PutAsync(S3Request request) => request.Parameter("partNumber") is null
         ? StoreAsync(request, (0, long.MaxValue))

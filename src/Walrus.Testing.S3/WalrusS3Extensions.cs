@@ -1,0 +1,55 @@
+using Amazon.Runtime;
+using Amazon.S3;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.S3;
+
+namespace Walrus.Testing;
+
+/// <summary>Connects the AWS SDK to the S3 interface of a <see cref="WalrusNetwork"/>.</summary>
+public static class WalrusS3Extensions
+{
+    /// <summary>Creates a client that reaches the buckets in memory. The caller must dispose it.</summary>
+    /// <param name="buckets">The network's S3 interface.</param>
+    /// <param name="key">A key from <see cref="WalrusTestBuckets.CreateKeyAsync"/>, or null for the root key.</param>
+    public static IAmazonS3 CreateClient(this WalrusTestBuckets buckets, S3Credentials? key = null)
+    {
+        ArgumentNullException.ThrowIfNull(buckets);
+        return new AmazonS3Client(key?.AccessKey ?? buckets.AccessKey, key?.SecretKey ?? buckets.SecretKey, new AmazonS3Config
+        {
+            ServiceURL = buckets.Url,
+            AuthenticationRegion = "us-east-1",
+            ForcePathStyle = true,
+            HttpClientFactory = new InMemory(buckets),
+        });
+    }
+
+    /// <summary>
+    /// Works like <see cref="WalrusNetworkExtensions.UseWalrusNetwork(IServiceCollection, WalrusNetwork)"/>, and also registers an
+    /// <see cref="IAmazonS3"/> with the root key. It replaces those that are registered already, with or without a service key.
+    /// </summary>
+    public static IServiceCollection UseWalrusS3(this IServiceCollection services, WalrusNetwork network) =>
+        ReplaceClients(services.UseWalrusNetwork(network), network);
+
+    /// <summary>
+    /// Works like <see cref="WalrusNetworkExtensions.UseWalrusNetwork(IWebHostBuilder, WalrusNetwork, string[])"/>, and also replaces the
+    /// application's <see cref="IAmazonS3"/> services.
+    /// </summary>
+    public static IWebHostBuilder UseWalrusS3(this IWebHostBuilder web, WalrusNetwork network, params string[] connectionNames) =>
+        web.UseWalrusNetwork(network, connectionNames).ConfigureServices(services => ReplaceClients(services, network));
+
+    private static IServiceCollection ReplaceClients(IServiceCollection services, WalrusNetwork network)
+    {
+        ServiceDescriptor[] registered = [.. services.Where(static service => service.ServiceType == typeof(IAmazonS3))];
+        foreach (ServiceDescriptor service in registered)
+            services.Remove(service);
+        foreach (object? key in registered.Select(static service => service.ServiceKey).Append(null).Distinct())
+            services.AddKeyedSingleton(key, (_, _) => network.S3.CreateClient());
+        return services;
+    }
+
+    private sealed class InMemory(WalrusTestBuckets buckets) : HttpClientFactory
+    {
+        public override HttpClient CreateHttpClient(IClientConfig clientConfig) => new(buckets.CreateHandler());
+    }
+}

@@ -1,0 +1,84 @@
+using System.Data.Common;
+using Amazon.S3;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Testing;
+
+namespace Walrus.Packages.Tests;
+
+/// <summary>Tests that one call points an application at a network.</summary>
+public sealed class ApplicationTests : IAsyncLifetime
+{
+    private static readonly Uri Elsewhere = new("https://gateway.invalid");
+    private static readonly byte[] Content = [.. "hello"u8];
+
+    private WalrusNetwork _network = null!;
+
+    public async ValueTask InitializeAsync() => _network = await WalrusNetwork.StartAsync(new() { Nodes = 4, LikeProduction = true });
+
+    public ValueTask DisposeAsync() => _network.DisposeAsync();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_applications_client_keeps_its_options_and_other_HTTP_clients_stay_as_they_are(bool isRegisteredFirst)
+    {
+        ServiceCollection services = new();
+        if (!isRegisteredFirst)
+            services.UseWalrusNetwork(_network);
+        services.AddWalrusClient(Elsewhere, static options => options.Encryption = EncryptionKey.Generate());
+        services.AddHttpClient("other", static http => http.BaseAddress = Elsewhere);
+        if (isRegisteredFirst)
+            services.UseWalrusNetwork(_network);
+        await using ServiceProvider application = services.BuildServiceProvider();
+
+        WalrusClient client = application.GetRequiredService<WalrusClient>();
+        WalrusBlob blob = await client.StoreAsync(Content);
+
+        Assert.Equal(Content, await client.ReadAllBytesAsync(blob.BlobId));
+        Assert.NotEqual(Content, await _network.Gateway.GetByteArrayAsync($"/v1/blobs/{blob.BlobId}"));
+        Assert.Equal(Elsewhere, application.GetRequiredService<IHttpClientFactory>().CreateClient("other").BaseAddress);
+    }
+
+    [Fact]
+    public async Task The_applications_S3_clients_are_replaced_and_missing_clients_are_added()
+    {
+        await using ServiceProvider application = new ServiceCollection()
+            .AddKeyedSingleton<IAmazonS3>("archive", static (_, _) => throw new InvalidOperationException("This client would reach AWS."))
+            .UseWalrusS3(_network).BuildServiceProvider();
+
+        await application.GetRequiredKeyedService<IAmazonS3>("archive").PutBucketAsync("notes");
+
+        Assert.Equal("notes", Assert.Single((await application.GetRequiredService<IAmazonS3>().ListBucketsAsync()).Buckets).BucketName);
+        await _network.AssertAvailableAsync((await application.GetRequiredService<WalrusClient>().StoreAsync(Content)).BlobId);
+    }
+
+    [Fact]
+    public async Task A_web_application_gets_its_connection_strings_and_clients()
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseTestServer().UseWalrusS3(_network, "photos");
+        await using WebApplication application = builder.Build();
+
+        DbConnectionStringBuilder photos = new() { ConnectionString = application.Configuration.GetConnectionString("photos") };
+        Assert.Equal(("photos", _network.S3.SecretKey), ((string)photos["Bucket"], (string)photos["SecretKey"]));
+        await application.Services.GetRequiredService<IAmazonS3>().PutBucketAsync("photos");
+        await _network.AssertAvailableAsync((await application.Services.GetRequiredService<WalrusClient>().StoreAsync(Content)).BlobId);
+    }
+
+    [Fact]
+    public async Task A_site_can_be_kept_for_a_year_as_in_the_guide()
+    {
+        using TemporaryFolder dist = new();
+        await File.WriteAllBytesAsync(dist.Of("index.html"), Content);
+        using WalrusAccount account = await _network.CreateAccountAsync();
+        using WalrusClient walrus = _network.CreateClient(new() { Account = account });
+
+        PublishedCollection game = await walrus.Collections.PublishAsync(dist.Path, new() { KeepFor = TimeSpan.FromDays(365) });
+        WalrusSite site = await walrus.Sites.CreateAsync(game.Id, "game");
+
+        Assert.Equal(Content, await _network.Gateway.GetByteArrayAsync($"/v1/sites/{site.Id}/index.html"));
+    }
+}
