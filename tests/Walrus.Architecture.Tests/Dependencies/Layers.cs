@@ -37,6 +37,7 @@ internal static class Layers
         ],
         ["Walrus.Server"] = ["Walrus.Hosting"],
         ["Walrus.Server.Azure"] = ["Walrus.Hosting"],
+        ["Walrus.Testing.S3"] = ["Walrus.Testing"],
         ["Walrus.Testing"] = ["Walrus.Hosting", "Walrus.Sdk"],
         ["Pack"] = [],
         ["AppHost"] = ["Walrus.Server", "Walrus.Client"],
