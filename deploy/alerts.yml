@@ -127,7 +127,7 @@ groups:
         expr: walrus_node_unproven > 0
         labels: {severity: warning}
         annotations:
-          summary: Storage node {{ $labels.node }} has not proven {{ $value }} of its shards, and earns nothing for them in this epoch.
+          summary: Storage node {{ $labels.node }} has not proven {{ $value }} of its shards in its last storage challenge.
 
       - alert: WalrusCapacityShort
         expr: walrus_capacity_left_days < 30

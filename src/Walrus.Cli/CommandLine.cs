@@ -115,6 +115,7 @@ internal static class CommandLine
             StakeCommands.CreateWithdraw(console)),
         new("The network",
             StatusCommand.Create(console),
+            HistoryCommand.Create(console),
             InfoCommand.Create(console),
             HealthCommand.Create(console),
             VerifyCommand.Create(console)),

@@ -75,6 +75,8 @@ public static class GatewayApi
             ActivatorUtilities.CreateInstance<DevelopmentEndpoints>(services, account).Map(routes);
         if (options.AdminToken is { } token)
             ActivatorUtilities.CreateInstance<AdminEndpoints>(services, token).Map(routes);
+        if (services.GetService<INodeAdministration>() is { } nodes)
+            new RehearsalEndpoint(nodes, options.AdminToken).Map(routes);
     }
 
     private static void MapHoldings(IEndpointRouteBuilder routes, IServiceProvider services)

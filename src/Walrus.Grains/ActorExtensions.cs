@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Configuration;
 using Orleans.Serialization;
 using Walrus.Client.Buffers;
@@ -15,6 +16,7 @@ using Walrus.Grains.Checkpoints;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
+using Walrus.Grains.History;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
@@ -238,6 +240,8 @@ public static class ActorExtensions
         // A host that knows the process's roles replaces this default.
         services.AddSingleton(new ProcessIdentity(Environment.MachineName, Roles: [], Accounts: new Dictionary<string, Address>()));
         services.AddSingleton<ProcessReporter>().AddSingleton<SpaceMeter>();
+        services.TryAddSingleton(new HistoryFolder());
+        services.AddSingleton<ProofBook>().AddSingleton<IncidentLog>().AddSingleton<EpochIndex>().AddSingleton<EpochArchive>();
         services.AddSingleton<CommitteeProbe>();
         services.AddSingleton<NetworkSurvey>().AddSingleton<LayoutMonitor>();
     }

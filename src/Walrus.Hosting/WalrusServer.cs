@@ -12,6 +12,7 @@ using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Health;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Outlook;
 using Walrus.Hosting.Process;
@@ -195,6 +196,7 @@ public static class WalrusServer
         builder.Services.AddDisks(options, process.Parts);
         builder.Services.AddRecovery(options, process.Parts);
         builder.Services.AddDiskOutlook(options, process.Parts);
+        builder.Services.AddSingleton(ProcessHistory.Locate(options, process.Parts.Clock));
         ReplacementMonitor.AddIfNoted(builder.Services, options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
         ListenerTls? tls = AddTls(builder.Services, options);

@@ -1,13 +1,9 @@
 using System.CommandLine;
-using System.Net;
+using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
-using Walrus.Client.Files;
-using Walrus.Client.Http;
 using Walrus.Client.Json;
-using Walrus.Client.Ledger;
 using Walrus.Client.Text;
-using Gateway = Walrus.Cli.Network.Gateway;
 
 namespace Walrus.Cli.Information;
 
@@ -19,30 +15,19 @@ internal static class StatusCommand
 
     public static Command Create(CommandConsole console)
     {
-        Option<string> url = NetworkOptions.Url();
+        ServerChoice server = new(console);
         Option<string> jobs = Flag.Create("--jobs", "List the background jobs of each process instead.");
-        Option<string> data = new Option<string>("--data") { Description = "Data folder of `walrus serve`.", HelpName = "DIR" }
-            .Accept(static text => text.Length > 0, "a folder");
-        Command command = new("status", Description) { url, data, jobs };
-        command.Validators.Add(result =>
-        {
-            if (result.GetResult(url) is not null && result.GetResult(data) is not null)
-                result.AddError("Use only one of --data and --url.");
-        });
+        Command command = new("status", Description);
+        server.AddTo(command);
+        command.Options.Add(jobs);
         command.SetAction(parsed =>
         {
-            NetworkStatusBody? status = null;
-            Gateway.Run(async cancellationToken =>
-            {
-                ServedAddresses? served = FindServed(parsed.GetValue(data), parsed.FindGateway(url));
-                using HttpMessageHandler? sockets = served is null ? null : HttpHandlers.Create(served.Configure);
-                using Gateway gateway = new(served?.Gateway ?? parsed.Gateway(url), console.Network ?? sockets);
-                status = await QueryAsync(gateway.Ledger, served, cancellationToken);
-            });
+            NetworkStatusBody status = server.Ask(parsed, static (gateway, cancellationToken) =>
+                ServerChoice.ReadAsync<NetworkStatusBody>(gateway, "/v1/network/status", "walrus health", cancellationToken));
             Action<TextWriter, NetworkStatusBody> write = parsed.Has(jobs) ? WriteJobs : Write;
-            Report report = new(output => write(output, status!), json => ApiJson.Write(json, status!));
+            Report report = new(output => write(output, status), json => ApiJson.Write(json, status));
             console.Write(report, parsed.WantsJson());
-            return status!.Status switch
+            return status.Status switch
             {
                 NetworkStatusBody.Healthy => ExitCodes.Done,
                 NetworkStatusBody.Degraded => Degraded,
@@ -50,38 +35,6 @@ internal static class StatusCommand
             };
         });
         return command;
-    }
-
-    /// <summary>
-    /// Finds the addresses of a server that <c>walrus serve</c> started. Returns null if the user specified a gateway but no data folder.
-    /// </summary>
-    private static ServedAddresses? FindServed(string? data, Uri? gateway)
-    {
-        if (data is null)
-            return gateway is null ? ServedFolder.Find(data: null)?.FindAddresses() : null;
-        return ServedFolder.Find(data)?.FindAddresses() ?? throw new CommandFailedException(
-            $"`walrus serve` has not run in '{data}', or you may not read that folder.",
-            "Run the command as root or as the server's user. For another kind of server, use --url.");
-    }
-
-    private static async Task<NetworkStatusBody> QueryAsync(
-        LedgerClient ledger, ServedAddresses? served, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await ledger.GetJsonAsync("/v1/network/status", ApiJson.Read<NetworkStatusBody>, cancellationToken);
-        }
-        catch (Exception failure) when (served is not null && ConnectionFailure.IsRefused(failure))
-        {
-            throw new CommandFailedException(
-                $"The server is not running: nothing listens at {served.Gateway}.", "Start its service, or run `walrus serve`.");
-        }
-        catch (LedgerApiException unknown) when (unknown.Code == HttpStatusCode.NotFound)
-        {
-            // This fails with its own message if the server is not a gateway.
-            await ledger.GetInfoAsync(cancellationToken);
-            throw new CommandFailedException("The gateway runs a release without this report.", "Upgrade it, or use `walrus health`.");
-        }
     }
 
     private static void Write(TextWriter output, NetworkStatusBody status)
@@ -109,7 +62,7 @@ internal static class StatusCommand
             .Add("stored", status.Encodings?.Describe(static bytes => HumanText.Size(bytes)))
             .Add("on disk", status.OnDisk?.Describe(static bytes => HumanText.Size(bytes)))
             .Add("room", status.Room is { } room ? $"about {room.Describe(static bytes => HumanText.Size(bytes))}" : null)
-            .Add("challenges", status.NoChallenges)
+            .Add("challenges", status.NoChallenges ?? status.LastChallenge?.Describe())
             .WriteText(output);
 
         output.WriteLine();
@@ -156,6 +109,8 @@ internal static class StatusCommand
 
         output.WriteLine();
         table.WriteTo(output);
+        foreach ((_, DiskBody disk) in status.ListTroubledDisks().Where(static entry => entry.Disk.Device is not null))
+            output.WriteLine($"{disk.Name} at {disk.Folder} is {disk.DescribeDevice()}.".Visible());
     }
 
     private static void WriteOutlook(TextWriter output, OutlookBody[]? outlook)
@@ -204,8 +159,11 @@ internal static class StatusCommand
     {
         IReadOnlyList<(string Where, string What)> problems = status.ListProblems(status.Outlook is null ? null : "running_out");
         string[] warnings = status.Warnings ?? [];
-        if (problems.Count + warnings.Length > 0)
+        string[] proofs = [.. DescribeProofs(status)];
+        if (problems.Count + warnings.Length + proofs.Length > 0)
             output.WriteLine();
+        foreach (string proof in proofs)
+            output.WriteLine(proof.Visible());
         foreach (string warning in warnings)
             output.WriteLine($"Warning: {warning}".Visible());
         foreach ((string where, string what) in problems)
@@ -215,6 +173,13 @@ internal static class StatusCommand
         if (status.Processes.Any(static process => process.Problems.Any(static problem => problem.Reason is null)))
             output.WriteLine("Each process logs the reasons. They also show here if you ask a gateway on loopback, as its user.");
     }
+
+    /// <summary>Describes the failed proofs that are no problem of a process: those of other operators, and of repaired nodes.</summary>
+    private static IEnumerable<string> DescribeProofs(NetworkStatusBody status) =>
+        from node in status.Nodes
+        let proof = node.FailedProof
+        where proof is not null && !status.ReportsFailedProof(node.Name)
+        select $"{(proof.IsRepaired ? "Note" : "Warning")}: {node.Name} {proof.Describe()} {proof.Advise(node.Name, isOwn: false)}";
 
     private static string RoundWal(ulong frost) => HumanText.Wal(frost > 100_000_000_000 ? frost - frost % 1_000_000_000 : frost);
 }

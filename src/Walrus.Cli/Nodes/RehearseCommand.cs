@@ -12,7 +12,7 @@ using Walrus.Client.Payments;
 namespace Walrus.Cli.Nodes;
 
 /// <summary>
-/// <c>walrus node rehearse INDEX</c>: uses a gateway's admin API to list the shards that would fail the next storage challenge.
+/// <c>walrus node rehearse NODE</c>: uses a gateway's admin API to list the shards that would fail the next storage challenge.
 /// </summary>
 internal static class RehearseCommand
 {
@@ -20,34 +20,41 @@ internal static class RehearseCommand
 
     public static Command Create(CommandConsole console)
     {
-        Argument<int> index = new("INDEX") { Description = "Position of the node in the network, from 0." };
-        Option<string> token =
-            new("--admin-token-file") { Description = "File with the gateway's admin token.", HelpName = "FILE", Required = true };
-        Option<string> url = NetworkOptions.Url();
-        Command command =
-            new("rehearse", "Lists the shards that the node could not prove if a storage challenge were held now.") { index, token, url };
-        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
+        Argument<string> node = new("NODE") { Description = "Name of the node, or its position in the network, from 0." };
+        Option<string> token = new("--admin-token-file")
         {
-            using Gateway gateway = new(parsed.Gateway(url), console.Network);
-            string secret = UploadTokens.ReadSecret(token, parsed.GetValue(token)!, console).Trim();
-            if (secret.Any(char.IsControl))
+            Description = "File with the gateway's admin token. The server's own user needs none on its machine.",
+            HelpName = "FILE",
+        };
+        ServerChoice server = new(console);
+        Command command =
+            new("rehearse", "Lists the shards that the node could not prove if a storage challenge were held now.") { node, token };
+        server.AddTo(command);
+        command.SetAction(parsed =>
+        {
+            string? secret = parsed.GetValue(token) is { } file ? UploadTokens.ReadSecret(token, file, console).Trim() : null;
+            if (secret?.Any(char.IsControl) == true)
                 throw new CommandFailedException($"The file '{parsed.GetValue(token)}' must hold one line of text.", OtherToken);
             // A large node needs minutes to read its data, so the request has no timeout.
-            console.Write(
-                await RehearseAsync(gateway.Uploads, parsed.GetValue(index), secret, cancellationToken), parsed.WantsJson());
-        }));
+            FieldReport report = server.Ask(
+                parsed, (gateway, cancellationToken) => RehearseAsync(gateway.Uploads, parsed.GetValue(node)!, secret, cancellationToken));
+            console.Write(report, parsed.WantsJson());
+        });
         return command;
     }
 
-    private static async Task<FieldReport> RehearseAsync(HttpClient http, int index, string token, CancellationToken cancellationToken)
+    private static async Task<FieldReport> RehearseAsync(HttpClient http, string node, string? token, CancellationToken cancellationToken)
     {
+        // Gateways before release 1.5 know only the route with an index, which needs the token.
+        bool isIndex = token is not null && node.Length > 0 && node.All(char.IsAsciiDigit);
+        string path = isIndex ? $"admin/v1/nodes/{node}/rehearse" : $"admin/v1/rehearsals/{Uri.EscapeDataString(node)}";
         using HttpRequestMessage request =
-            new(HttpMethod.Post, $"admin/v1/nodes/{index}/rehearse") { Headers = { Authorization = new("Bearer", token) } };
+            new(HttpMethod.Post, path) { Headers = { Authorization = token is null ? null : new("Bearer", token) } };
         try
         {
             using HttpResponseMessage response = await http.SendAsync(request, cancellationToken);
             byte[] body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-            return response.IsSuccessStatusCode ? Describe(JsonElement.Parse(body)) : throw Refusal(response.StatusCode, body);
+            return response.IsSuccessStatusCode ? Describe(JsonElement.Parse(body)) : throw Refusal(response.StatusCode, body, token);
         }
         catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
         {
@@ -60,15 +67,19 @@ internal static class RehearseCommand
         }
     }
 
-    private static CommandFailedException Refusal(HttpStatusCode code, byte[] body)
+    private static CommandFailedException Refusal(HttpStatusCode code, byte[] body, string? token)
     {
+        if (code == HttpStatusCode.Unauthorized && token is null)
+            return new("The gateway needs an admin token.", "Run this on the server, as root or as its user, or add --admin-token-file.");
         if (code == HttpStatusCode.Unauthorized)
             return new("The gateway refused the admin token.", OtherToken);
         string reason = ErrorEnvelope.TryParse(body, (int)code, out ErrorEnvelope? envelope) ? envelope.Message
             : body.Length == 0 ? "nothing" : Encoding.UTF8.GetString(body);
         return new(
             $"The gateway returned {(int)code}: {reason}",
-            "Check the node's index, and that the gateway was started with --admin-token-file.");
+            token is null
+                ? "Check the node's name. A gateway before release 1.5 needs the node's index, and --admin-token-file."
+                : "Check the node's index, and that the gateway was started with --admin-token-file.");
     }
 
     private static FieldReport Describe(JsonElement report)

@@ -161,6 +161,8 @@ internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, st
 [JsonSerializable(typeof(BlobStatusBody))]
 [JsonSerializable(typeof(HealthInfoBody))]
 [JsonSerializable(typeof(NetworkStatusBody))]
+[JsonSerializable(typeof(HistoryBody))]
+[JsonSerializable(typeof(SavedIncidents))]
 [JsonSerializable(typeof(StakingBody))]
 [JsonSerializable(typeof(EvmProofBody))]
 [JsonSerializable(typeof(EvmReadProofBody))]

@@ -15,7 +15,9 @@ internal sealed record DiskBody(
     [Description("Found since the start, by reads and the scrub.")] long DamagedRecords,
     [OmitNull, Description("Only for the server's own user, on loopback.")] string? Folder,
     [OmitNull, Description("Present while it is in service, but does not hold its share yet.")] RebuildBody? Rebuild = null,
-    [OmitNull, Description("What to do about a disk that does not work.")] string? Advice = null)
+    [OmitNull, Description("What to do about a disk that does not work.")] string? Advice = null,
+    [OmitNull, Description("Such as /dev/sdb, on Linux. Only for the server's own user, on loopback.")] string? Device = null,
+    [OmitNull, Description("The device's serial number. Only for the server's own user, on loopback.")] string? Serial = null)
 {
     public const string Ok = "ok", Full = "full", ReadOnly = "read-only", Failed = "failed", Missing = "missing";
     public const string Hung = "hung", Emptying = "emptying", Empty = "empty";
@@ -39,16 +41,19 @@ internal sealed record DiskBody(
         return trouble is null ? null : $"{Name}{(Folder is null ? "" : $" at {Folder}")} {trouble}";
     }
 
+    /// <summary>Returns a text such as "/dev/sdb, serial number WD-1234", or null if the device is unknown or hidden.</summary>
+    public string? DescribeDevice() => Device is null || Serial is null ? Device : $"{Device}, serial number {Serial}";
+
     /// <summary>Returns advice for the problem that <c>DescribeTrouble</c> reports.</summary>
     public string DescribeRemedy() => Advice ?? (IsOut() || State == ReadOnly
         ? "The server's log says what to do."
         : "Keep the other disks and nodes in service until the rebuild ends.");
 
-    /// <summary>Returns this record without the folder's path. If the advice contains any other path, the advice is removed too.</summary>
+    /// <summary>Returns this record without its folder and device. If the advice contains any other path, it is removed too.</summary>
     public DiskBody WithoutPaths()
     {
         string? advice = Folder is null ? Advice : Advice?.Replace(Folder, "its folder", StringComparison.Ordinal);
-        return this with { Folder = null, Advice = advice.AsSpan().ContainsAny('/', '\\') ? null : advice };
+        return this with { Folder = null, Device = null, Serial = null, Advice = advice.AsSpan().ContainsAny('/', '\\') ? null : advice };
     }
 
     public string DescribeState(Func<ulong, string> size) => (State == Ok && Rebuild is not null ? "rebuilding" : State)

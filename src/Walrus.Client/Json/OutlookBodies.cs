@@ -18,7 +18,8 @@ internal sealed record OutlookBody(
     [Description("Whether stored data is lost when it runs out.")] bool LosesData = false,
     string? Consequence = null,
     string? Remedy = null,
-    [Description("The command that applies the remedy.")] string? Command = null)
+    [Description("The command that applies the remedy.")] string? Command = null,
+    [OmitNull, Description("For redundancy: how many more disks or nodes may fail before blobs are unreadable.")] int? Margin = null)
 {
     public const string Ok = "ok", Unknown = "unknown", Notice = "notice", Warning = "warning", Critical = "critical";
     public const string Disk = "disk", Redundancy = "redundancy", Process = "process";
@@ -26,6 +27,9 @@ internal sealed record OutlookBody(
     public bool NeedsOperator() => Level is Warning or Critical;
 
     public bool NeedsAction() => NeedsOperator() || Level == Notice;
+
+    /// <summary>Whether nothing has failed, but the layout cannot survive a single failure.</summary>
+    public bool LacksMargin() => Level == Ok && Margin == 0;
 
     /// <summary>Whether the entry is about content that a user has published.</summary>
     public bool IsContent() => Kind is "site" or "collection" or "endowment";
@@ -58,6 +62,7 @@ internal sealed record OutlookBody(
         { } seconds => $"in {HumanText.RoundDuration(seconds)}",
         null when Level == Unknown => Kind == Process || IsContent() ? "unknown" : "too little history",
         null when Kind == Redundancy && Level == Notice => "reduced",
+        null when LacksMargin() => "no margin",
         null when NeedsAction() => "at risk",
         null when Kind is "repair" or "handover" => "under way",
         null when Kind is "webhook" or "quota" => "within its limit",

@@ -17,7 +17,7 @@ internal static class ProblemWords
         "node_rebuilding" => $"{node ?? "A node"} has lost data, and has not rebuilt it yet.",
         "node_read_errors" => $"{node ?? "A node"} has a disk with many read errors. Replace that disk.",
         "node_repairs" => $"{node ?? "A node"} has lacked parts of blobs for an hour.",
-        "node_unproven" => $"{node ?? "A node"} has not proven all its shards in this epoch.",
+        "node_unproven" => $"{node ?? "A node"} has not proven all its shards in its last storage challenge.",
         "node_idle" => $"{node ?? "A node"} is absent, or has no shards.",
         "nodes_impaired" => "Some nodes respond, but count as failed.",
         "compact_at_risk" => "Compact blobs may not survive another failure.",

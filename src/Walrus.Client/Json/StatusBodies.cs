@@ -25,7 +25,9 @@ internal sealed record NetworkStatusBody(
     [OmitNull, Description("The space that blobs take on the nodes of the answering gateway's cluster. Absent if it has none.")]
     OnDiskBody? OnDisk = null,
     [AlwaysSent, Description("About how much more fits in the capacity and on this cluster's disks, before encoding.")]
-    RoomBody? Room = null)
+    RoomBody? Room = null,
+    [OmitNull, Description("The last storage challenge that counted. Absent if none of the last 30 epochs had one.")]
+    LastChallengeBody? LastChallenge = null)
 {
     public const string Healthy = "Healthy", Degraded = "Degraded", Unhealthy = "Unhealthy";
     private const string Statuses = """{"enum":["Healthy","Degraded","Unhealthy"]}""";
@@ -43,6 +45,10 @@ internal sealed record NetworkStatusBody(
            group process.Name by process.Describe(problem) into same
            select (string.Join(", ", same), same.Key),
     ];
+
+    /// <summary>Returns whether a process of this cluster reports a node's failed proof as its own problem.</summary>
+    public bool ReportsFailedProof(string node) =>
+        Processes.Any(process => process.Problems.Any(problem => problem.Name == IncidentBody.Unproven && problem.Node == node));
 
     /// <summary>The jobs of all processes, failing ones first.</summary>
     public IEnumerable<(string Process, JobBody Job)> ListJobs() =>
@@ -102,13 +108,14 @@ internal sealed record NetworkStatusBody(
     /// <summary>
     /// Returns a copy without disk paths and without the reasons for problems and failed jobs, which name hosts and folders.
     /// </summary>
-    public NetworkStatusBody WithoutReasons() => this with
+    /// <param name="keepsDisks">Whether the disks keep their folders, devices and serial numbers.</param>
+    public NetworkStatusBody WithoutReasons(bool keepsDisks = false) => this with
     {
-        Processes = [.. Processes.Select(static process => process with
+        Processes = [.. Processes.Select(process => process with
         {
             Problems = [.. process.Problems.Select(static problem => problem.WithoutSecrets())],
             Jobs = process.Jobs?.Select(static job => job with { Failure = null }).ToArray(),
-            Disks = process.Disks?.Select(static disk => disk.WithoutPaths()).ToArray(),
+            Disks = process.Disks?.Select(disk => keepsDisks ? disk : disk.WithoutPaths()).ToArray(),
         })],
     };
 }
@@ -135,13 +142,17 @@ internal sealed record ToleranceBody(
         (_, < 0) when FullReads >= 0 => $"Some compact blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
         ( < 0, < 0) => "Too few nodes respond: nothing can be stored or read.",
         (_, < 0) => $"Some blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
-        ( < 0, _) => $"Too few nodes respond: nothing can be stored. Reads survive {Failures(Reads, unit)}{DescribeFull()}.",
-        _ => $"Writes survive {Failures(Writes, unit)}, reads {Number(Reads)}{DescribeFull()}.",
+        ( < 0, _) => $"Too few nodes respond: nothing can be stored. {DescribeReads(unit)}",
+        (_, 0) => DescribeReads(unit),
+        (0, _) => $"One more failed {unit} stops writes. {DescribeReads(unit)}",
+        _ => $"Writes survive {Failures(Writes, unit)}, and reads {Reads}.{DescribeFull(unit)}",
     };
 
-    private string DescribeFull() => FullReads > Reads ? $" (full blobs: {Number(FullReads.Value)})" : "";
+    private string DescribeReads(string unit) => Reads > 0
+        ? $"Reads survive {Failures(Reads, unit)}.{DescribeFull(unit)}"
+        : $"One more failed {unit} makes your {(FullReads > 0 ? "compact " : "")}files unreadable.{DescribeFull(unit)}";
 
-    private static string Number(int count) => count == 0 ? "none" : count.ToString(CultureInfo.InvariantCulture);
+    private string DescribeFull(string unit) => FullReads > Reads ? $" Full blobs survive {Failures(FullReads.Value, unit)}." : "";
 
     private static string Failures(int count, string unit) => count switch
     {
@@ -182,7 +193,9 @@ internal sealed record NodeStatusBody(
     [Description("Blobs that it is rebuilding; null if it does not respond.")] ulong? Repairs,
     [Description("null if it does not respond.")] ulong? BlocksBehind,
     [OmitNull, Description("What keeps it from voting or from taking uploads, named as in /health.")] string[]? Problems = null,
-    [AlwaysSent, Description("The release that it runs according to the ledger, such as 1.1.")] string? Release = null)
+    [AlwaysSent, Description("The release that it runs according to the ledger, such as 1.1.")] string? Release = null,
+    [OmitNull, Description("Present until it passes a later storage challenge, or leaves the committee.")]
+    FailedProofBody? FailedProof = null)
 {
     public const string Up = "up", Down = "down", Recovering = "recovering";
 
@@ -198,6 +211,7 @@ internal sealed record NodeStatusBody(
 
     private string Condition => Problems switch
     {
+        null or [] when State == Up && FailedProof is { IsRepaired: false } => "up (failed proof)",
         null or [] => State,
         _ when Problems.Contains(NodeHandicaps.DiskFailed) => NodeHandicaps.Describe(Problems),
         _ => $"{State} ({NodeHandicaps.Describe(Problems)})",
@@ -220,7 +234,9 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("Sent only between processes, for the network's disk usage and room.")] ProcessSpaceBody? Space = null,
     [OmitNull, Description("Absent if it has no ledger to lose, or runs a release before 1.4.")] RecoveryBody? Recovery = null,
     [OmitNull, Description("Sent only between processes. The network's warnings include these.")] string[]? Warnings = null,
-    [OmitNull, Description("The Aspire resource that it belongs to.")] string? Resource = null)
+    [OmitNull, Description("The Aspire resource that it belongs to.")] string? Resource = null,
+    [OmitNull, Description("Sent only between processes, for the network's history.")] IncidentBody[]? Incidents = null,
+    [OmitNull, Description("Sent only between processes: its nodes that were repaired after a failed proof.")] string[]? Repaired = null)
 {
     /// <summary>Calls each process by the name of its resource, unless that name would fit another process too.</summary>
     public static IEnumerable<ProcessStatusBody> NameByResource(IReadOnlyCollection<ProcessStatusBody> processes) =>

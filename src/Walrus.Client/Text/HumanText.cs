@@ -26,6 +26,19 @@ internal static class HumanText
     /// <summary>Formats a count with a singular or plural noun, such as "1 file" or "2 files".</summary>
     public static string Count(long count, string one, string? many = null) => $"{Number(count)} {(count == 1 ? one : many ?? one + "s")}";
 
+    /// <summary>Formats a list of names, such as "a", "a and b" or "a, b and 3 more".</summary>
+    public static string Names(IReadOnlyList<string> names, int most = 3) => names.Count switch
+    {
+        0 => "",
+        1 => names[0],
+        _ when names.Count <= most => $"{string.Join(", ", names.Take(names.Count - 1))} and {names[^1]}",
+        _ => $"{string.Join(", ", names.Take(most - 1))} and {names.Count - most + 1} more",
+    };
+
+    /// <summary>Joins the clauses of a sentence, such as "a passed, b failed, and c left".</summary>
+    public static string Series(string[] clauses) =>
+        clauses.Length < 2 ? string.Concat(clauses) : $"{string.Join(", ", clauses[..^1])}, and {clauses[^1]}";
+
     /// <summary>Formats a size, such as "512 bytes" or "1.5 MiB".</summary>
     public static string Size(double bytes, string smallestUnit = "bytes")
     {

@@ -5,11 +5,9 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Committees;
 using Walrus.Client.Http;
-using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -31,7 +29,7 @@ internal sealed class AdminEndpoints(
         group.MapPost("/nodes/{index:int}/drain", Guarded(DrainAsync));
         group.MapPost("/nodes/{index:int}/resume", Guarded(http => NodeControlResponses.ControlAsync(http, nodes.ResumeAsync, Refusal)));
         group.MapPost("/nodes/{index:int}/scrub", Guarded(http => NodeControlResponses.ControlAsync(http, nodes.ScrubAsync, Refusal)));
-        group.MapPost("/nodes/{index:int}/rehearse", Guarded(RehearseAsync));
+        group.MapPost("/nodes/{index:int}/rehearse", Guarded(http => RehearsalEndpoint.RehearseAsync(http, nodes)));
         group.MapPost("/gateway/drain", Guarded(http => SetDrainAsync(http, isOn: true)));
         group.MapPost("/gateway/resume", Guarded(http => SetDrainAsync(http, isOn: false)));
         group.MapPost("/clock/catch-up", Guarded(CatchUpAsync));
@@ -40,7 +38,7 @@ internal sealed class AdminEndpoints(
     private RequestDelegate Guarded(RequestDelegate handler) => Refusals.Guard(
         http =>
         {
-            if (IsAllowed(http.Request))
+            if (HasToken(http.Request, token))
                 return handler(http);
             http.Response.Headers.WWWAuthenticate = "Bearer";
             return http.ErrorAsync(
@@ -48,7 +46,7 @@ internal sealed class AdminEndpoints(
         },
         ErrorDomains.Daemon);
 
-    private bool IsAllowed(HttpRequest request) =>
+    public static bool HasToken(HttpRequest request, AdminToken token) =>
         AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out AuthenticationHeaderValue? given)
         && string.Equals(given.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase)
         && token.Matches(given.Parameter ?? "");
@@ -98,18 +96,6 @@ internal sealed class AdminEndpoints(
 
         static int CountReady(NodeHealth health) => health.Problems.Any(NodeHandicaps.StopsReads) ? 0 : health.ShardSummary.Ready;
     }
-
-    private Task RehearseAsync(HttpContext http)
-    {
-        RehearsalReport? report = null;
-        return NodeControlResponses.ControlAsync(
-            http, async (index, cancellationToken) => (report = await nodes.RehearseAsync(index, cancellationToken)) is not null,
-            Refusal, _ => http.RecordAsync(ToBody(report!)));
-    }
-
-    private static RehearsalBody ToBody(RehearsalReport report) => new(
-        report.Blobs, report.Shards, [.. report.Failing.Select(static shard => shard.Value)], report.Lacking,
-        report.NeededMs, report.AllowedMs);
 
     /// <summary>
     /// Advances the network's clock to the ledger's time, after an incorrect clock has written a later time to the ledger.

@@ -55,6 +55,9 @@ internal static class LedgerCalls
             [], Found("Proposers, votes, failed rounds and evidence.", Content.Json("Consensus")), Missing("One operator orders.")),
         .. Read("/v1/network/status", "getNetworkStatus", "The status of nodes, processes and ledger",
             [], Found("What `walrus status` shows. It takes up to 5 seconds if nodes are down.", Content.Json("NetworkStatus"))),
+        .. Read("/v1/network/history", "getNetworkHistory", "What happened in an epoch, and the recent incidents",
+            [Parameter.Query("epoch", "The epoch; by default, the last that has ended.", Schema.Number)],
+            Found("What `walrus history` shows.", Content.Json("History"))),
         .. Read("/v1/ledger/accounts/{address}", "getAccount", "An account and a page of what it owns",
             [
                 Parameter.InPath("address", "The account.", Values.Address),

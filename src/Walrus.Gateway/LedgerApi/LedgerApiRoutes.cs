@@ -39,6 +39,7 @@ internal static class LedgerApiRoutes
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);
         ConsensusMonitor consensus = services.GetRequiredService<ConsensusMonitor>();
         new StatusEndpoints(reads, services.GetRequiredService<NetworkSurvey>(), consensus, clock).Map(routes);
+        ActivatorUtilities.CreateInstance<HistoryEndpoint>(services, reads).Map(routes);
         new SimulateEndpoint(reads, replica, clock).Map(routes);
         new SourceEndpoints(reads, services).Map(routes);
     }

@@ -108,7 +108,9 @@ internal static class DiskServices
             (ulong)disk.Known.Size,
             disk.Tenants.Sum(static tenant => tenant.IsInService ? tenant.Part.Store.GetStatistics().DamagedRecords : 0),
             disk.Folder,
-            Advice: disk.Advice);
+            Advice: disk.Advice,
+            Device: disk.Device?.Path,
+            Serial: disk.Device?.Serial);
     }
 
     private static string DeviceOf(Mount mount) => Anonymize($"{Machine} {mount.Disk}");

@@ -67,7 +67,9 @@ internal sealed class NetworkProblems(
         registry.Report(CutOff, isCutOff ? $"{reach}; a read needs {toRead}. {advice}" : null);
         registry.Report(NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
         // Node-only processes do not report this, because they would all duplicate the gateways' report.
-        registry.Report(NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null);
+        registry.Report(
+            NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null,
+            [.. down.Select(static result => result.Node.Name)]);
         await compact.EvaluateAsync(results);
     }
 
@@ -106,17 +108,18 @@ internal sealed class NetworkProblems(
     /// </summary>
     private void ReportImpaired(ProbeResult[] results, ulong height)
     {
-        string[] impaired = replica.Read(machine => (string[])
+        (string Name, string Problems)[] impaired = replica.Read(machine => ((string, string)[])
         [
             .. from result in results
                let problems = result.ListProblems(machine, height)
                where problems.Length > 0
-               select $"{result.Node.Name} ({NodeHandicaps.Describe(problems)})",
+               select (result.Node.Name, NodeHandicaps.Describe(problems)),
         ]);
         bool isReported = impaired.Length > 0 && (identity.Roles is not ["node"] || replica.OrdersByCommittee);
-        string names = string.Join(", ", impaired);
+        string names = string.Join(", ", impaired.Select(static node => $"{node.Name} ({node.Problems})"));
         registry.Report(
-            NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null);
+            NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null,
+            [.. impaired.Select(static node => node.Name)]);
     }
 
     /// <summary>

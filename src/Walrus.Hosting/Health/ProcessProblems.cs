@@ -9,6 +9,7 @@ using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
+using Walrus.Grains.History;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
@@ -41,6 +42,8 @@ internal sealed class ProcessProblems(
             services.AddJob<UnreadableProblem>().AddJob<NodeProblems>();
             services.AddSingleton(static provider => new LossReport(provider.GetRequiredService<UnreadableProblem>().ListBlobs));
         }
+
+        services.AddSingleton<IncidentSources>().AddSingleton<IncidentFile>().AddSingleton<IncidentRecorder>().AddJob<HistoryJob>();
     }
 
     public Task StartAsync(CancellationToken cancellationToken)

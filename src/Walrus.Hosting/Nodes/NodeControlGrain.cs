@@ -1,7 +1,12 @@
 using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
 using Walrus.Gateway.Development;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Contracts.Nodes;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
 using Walrus.Grains.Placement;
 
 namespace Walrus.Hosting.Nodes;
@@ -42,7 +47,17 @@ internal sealed class NodeControlGrain(
         return Task.CompletedTask;
     }
 
-    public Task<RehearsalReport> RehearseAsync() => challenges.For(Host.Hosted.Node).Answers.RehearseAsync(CancellationToken.None);
+    public async Task<RehearsalReport> RehearseAsync()
+    {
+        LocalNode node = Host.Hosted.Node;
+        (ProofBook proofs, LedgerReplica ledger) =
+            (ServiceProvider.GetRequiredService<ProofBook>(), ServiceProvider.GetRequiredService<LedgerReplica>());
+        FailedProofBody? failure = ledger.Read(machine => proofs.Find(machine, node.Name));
+        RehearsalReport report = await challenges.For(node).Answers.RehearseAsync(CancellationToken.None);
+        if (!node.Stopped && report.Failing is [] && !(report.NeededMs >= report.AllowedMs))
+            proofs.NoteRehearsal(node.Name, failure);
+        return report;
+    }
 
     public Task<ScrubState> ReadScrubAsync() => Task.FromResult(scrubs.Of(Host.Hosted.Node).State);
 

@@ -175,7 +175,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         return !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out DateTimeOffset seen) || seen < restored;
     }
 
-    private string? LastRestoreFile => options.DataFolder is { } data ? Path.Combine(data, "last-restore") : null;
+    internal string? LastRestoreFile => options.DataFolder is { } data ? Path.Combine(data, "last-restore") : null;
 
     private string Place => options.Journal switch
     {

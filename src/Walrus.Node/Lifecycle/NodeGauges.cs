@@ -1,13 +1,15 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Watching;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 
 namespace Walrus.Node.Lifecycle;
 
 /// <summary>Metrics of this process's storage nodes: stored bytes, damage, repairs and unproven shards.</summary>
-internal sealed class NodeGauges(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, IMeterFactory meters) : IHostedService
+internal sealed class NodeGauges(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ProofBook proofs, IMeterFactory meters)
+    : IHostedService
 {
     private readonly LocalNode[] _nodes = [.. nodes.All];
 
@@ -31,13 +33,15 @@ internal sealed class NodeGauges(LocalNodes nodes, NodeHealers healers, LedgerRe
             "Damaged records that were found in the node's store since it was opened.");
         meter.CreateObservableGauge(
             "walrus.node.unproven", () => Measure(CountUnproven), "{shard}",
-            "Shards that the node has not proven in this epoch, once a round of the storage challenge is over.");
+            "Shards that the node has not proven in its last storage challenge, until it passes one or is repaired.");
         return Task.CompletedTask;
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private long CountUnproven(LocalNode node) => replica.Position == 0 ? 0 : replica.Read(machine => machine.CountUnproven(node.Name));
+    private long CountUnproven(LocalNode node) => replica.Position == 0
+        ? 0
+        : replica.Read(machine => proofs.Find(machine, node.Name) is { IsRepaired: false } proof ? proof.Unproven : 0);
 
     private IEnumerable<Measurement<long>> Measure(Func<LocalNode, long> value) =>
         _nodes.Select(node => new Measurement<long>(value(node), new KeyValuePair<string, object?>("node", node.Name)));

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Challenges;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
@@ -18,7 +17,8 @@ namespace Walrus.Node.Lifecycle;
 /// Unhealthy, because it must stay reachable to serve its remaining slivers.
 /// </summary>
 internal sealed partial class NodeProblems(
-    HealthRegistry registry, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ILogger<NodeProblems> logger) : IWakingJob
+    HealthRegistry registry, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ProofBook proofs, ILogger<NodeProblems> logger)
+    : IWakingJob
 {
     private const int EventsPerPage = 1000;
 
@@ -49,7 +49,6 @@ internal sealed partial class NodeProblems(
 
     private void Watch(LocalNode node)
     {
-        int unproven = 0;
         Watch(new("node_stopped"), () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
         Watch(new("node_disk"), () => FindUploadProblem(node));
         Watch(new("node_index") { Grace = TimeSpan.FromMinutes(1) }, () => FindIndexProblem(node) is { } problem
@@ -74,14 +73,9 @@ internal sealed partial class NodeProblems(
         Watch(new("node_funds"), () => replica.Read(machine => machine.FindAccount(node.Account.Address)) is { Balance: 0 }
             ? $"cannot send all its transactions, as its account is empty: walrus send-wal --to {node.Account.Address} --amount 1"
             : null);
-        Watch(new("node_unproven"), () => replica.Read(CountUnproven) > 0
-            ? $"has not proven {unproven} of its shards in this epoch's storage challenge. `walrus node rehearse` checks its data."
+        Watch(new("node_unproven"), () => replica.Read(machine => proofs.Find(machine, node.Name)) is { IsRepaired: false } proof
+            ? $"{proof.Describe()} {proof.Advise(node.Name, isOwn: true)}"
             : null);
-
-        // While a later round is running, keep reporting the result of the previous round.
-        int CountUnproven(LedgerMachine machine) => machine.RunningRound is null
-            ? unproven = MissedChallenges.IsHeld(machine) ? machine.CountUnproven(node.Name) : 0
-            : unproven;
 
         void Watch(Problem problem, Func<string?> check) =>
             registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);

@@ -93,7 +93,8 @@ public sealed class CommandLineTests
             "remove-blob-attribute-fields", "remove-blob-attribute",
             "generate-wallet", "balance", "get-wal", "send-wal", "read-balance", "stake",
             "list-staked-wal", "request-withdraw-stake", "withdraw-stake",
-            "status", "info", "health", "verify", "cluster", "genesis", "operator", "node", "node-admin", "backup", "restore", "token",
+            "status", "history", "info", "health", "verify",
+            "cluster", "genesis", "operator", "node", "node-admin", "backup", "restore", "token",
             "json", "completion", "register", "encode", "decode", "convert-blob-id", "bench", "bench-table",
         ];
         Assert.Equal(expected, names.Where(name => name.Length > 0 && char.IsAsciiLetterLower(name[0])));

@@ -76,7 +76,8 @@ internal sealed partial class HealthRegistry : IJob
     }
 
     /// <summary>Reports a problem, or clears it if the reason is null. Reporting it again only updates the reason.</summary>
-    public void Report(Problem problem, string? reason)
+    /// <param name="nodes">The nodes that cause a problem of the whole process. Each gets an incident of its own.</param>
+    public void Report(Problem problem, string? reason, string[]? nodes = null)
     {
         if (reason is not null && IsUnknown(problem))
             reason = null;
@@ -91,6 +92,7 @@ internal sealed partial class HealthRegistry : IJob
             }
 
             state.Since ??= _time.GetTimestamp();
+            state.Nodes = nodes;
             state.Reason = StackFrame().Replace(reason, "").ReplaceLineEndings(" ");
             BeginIfDue(problem, state);
         }
@@ -124,6 +126,21 @@ internal sealed partial class HealthRegistry : IJob
             foreach ((Problem problem, State state) in _states)
                 BeginIfDue(problem, state);
             return [.. from entry in _states where entry.Value.IsActive select new ActiveProblem(entry.Key, entry.Value.Reason!)];
+        }
+    }
+
+    /// <summary>Returns the problems as of the last check, once for each node that they concern.</summary>
+    public List<(Problem Problem, string? Node, string Reason)> ListByNode()
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. from entry in _states
+                   where entry.Value.IsActive
+                   from node in entry.Value.Nodes ?? (string?[])[entry.Key.Node]
+                   select (entry.Key, node, entry.Value.Reason!),
+            ];
         }
     }
 
@@ -188,6 +205,8 @@ internal sealed partial class HealthRegistry : IJob
         public long? Since { get; set; }
 
         public string? Reason { get; set; }
+
+        public string[]? Nodes { get; set; }
 
         public bool IsActive { get; set; }
     }

@@ -1,3 +1,4 @@
+using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 
 namespace Walrus.Grains.Health;
@@ -25,6 +26,11 @@ internal sealed record MemberState(string Name, int Shards, bool Responds = true
     public bool AcceptsUploads => Responds && !Problems.Any(NodeHandicaps.StopsUploads);
 
     public bool ServesReads => Responds && !IsOutdated && !Problems.Any(NodeHandicaps.StopsReads);
+
+    /// <summary>Returns a copy in which the shards that the other nodes have refuted do not count as holding their data.</summary>
+    public MemberState After(FailedProofBody? proof) => proof is { IsRepaired: false, Refuted: > 0 }
+        ? this with { Incomplete = Math.Max(Incomplete, Math.Min(proof.Refuted, Shards)), HasRepairs = true }
+        : this;
 
     /// <summary>Creates the state from a node's health report. Pass null as the report if the node does not respond.</summary>
     public static MemberState Of(string name, int shards, NodeHealth? health) => health is null

@@ -4,6 +4,7 @@ using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Consensus;
+using Walrus.Grains.History;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
@@ -14,7 +15,11 @@ using Walrus.Storage.Journals;
 namespace Walrus.Grains.Health;
 
 /// <summary>The network's status, and the <c>Margin</c> that was used to compute its fault tolerance.</summary>
-internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin);
+internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin)
+{
+    /// <summary>The cluster's incidents with their reasons, which only the server's owner may see.</summary>
+    public IncidentBody[] Incidents { get; init; } = [];
+}
 
 /// <summary>
 /// Determines the status of the whole network. It queries the storage nodes over HTTP, this cluster's processes through their grains, and
@@ -22,7 +27,8 @@ internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin);
 /// </summary>
 internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
-    IGrainFactory grains, NetworkClock clock, ConsensusMonitor consensus, SpaceMeter meter, ILogger<NetworkSurvey> logger)
+    IGrainFactory grains, NetworkClock clock, ConsensusMonitor consensus, SpaceMeter meter, ProofBook proofs,
+    ILogger<NetworkSurvey> logger)
 {
     /// <summary>
     /// The problem that is reported when a process has found unreadable blobs. The grace period covers startup, when nodes briefly cannot
@@ -85,7 +91,8 @@ internal sealed class NetworkSurvey(
         (NetworkStatusBody status, Margin measured) = replica.Read(machine =>
         {
             Committee planned = machine.ForecastCommittee();
-            NodeStatusBody[] nodes = [.. probed.Select(result => Describe(result, machine, planned, height))];
+            NodeStatusBody[] nodes =
+                [.. probed.Select(result => AddProof(Describe(result, machine, planned, height), machine, processes))];
             Margin margin = MeasureMargin(machine, [.. nodes.Zip(probed, ToMember)], processes);
             ToleranceBody tolerance = catchingUpTo is null ? margin.OfNodes() : new(Writes: -1, Reads: -1);
             LedgerStatusBody ledger = new(
@@ -93,11 +100,22 @@ internal sealed class NetworkSurvey(
                 replica.Trouble is not null, orderer, JournalKind, journalAnswers, proposer, catchingUpTo);
             NetworkStatusBody body = new(
                 Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
-                new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes, processes,
-                ShardWarnings.Of(machine), Encodings: machine.DescribeEncodings());
+                new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes,
+                [.. processes.Select(static process => process with { Incidents = null, Repaired = null })],
+                ShardWarnings.Of(machine), Encodings: machine.DescribeEncodings(), LastChallenge: proofs.Last);
             return (body, margin);
         });
-        return new SurveyResult(AddOutlook(AddDiskTolerance(AddSpace(AddWarnings(status)), measured), measured), measured);
+        return new SurveyResult(AddOutlook(AddDiskTolerance(AddSpace(AddWarnings(status)), measured), measured), measured)
+        {
+            Incidents = IncidentTimeline.Of(processes),
+        };
+    }
+
+    /// <summary>Adds a node's failed proof. Only the node's own process knows whether it has been repaired since.</summary>
+    private NodeStatusBody AddProof(NodeStatusBody node, LedgerMachine machine, ProcessStatusBody[] processes)
+    {
+        bool isRepaired = processes.Any(process => process.Repaired?.Contains(node.Name) == true);
+        return proofs.Find(machine, node.Name) is { } proof ? node with { FailedProof = proof with { IsRepaired = isRepaired } } : node;
     }
 
     private static Margin MeasureMargin(LedgerMachine machine, MemberState[] members, ProcessStatusBody[] processes)
@@ -117,7 +135,7 @@ internal sealed class NetworkSurvey(
     {
         string[] problems = node.Problems ?? [];
         bool isStalled = problems.Contains(NodeHandicaps.Stalled) && node.BlocksBehind > 0;
-        return MemberState.Of(node.Name, node.Shards, result.Health) with
+        return MemberState.Of(node.Name, node.Shards, result.Health).After(node.FailedProof) with
         {
             Problems = problems,
             IsOutdated = isStalled || node.State == NodeStatusBody.Recovering,
@@ -175,6 +193,7 @@ internal sealed class NetworkSurvey(
             return NetworkStatusBody.Unhealthy;
         // Ignore a node that is down if it has no shards, because other nodes rebuild any data that it fails to hand over.
         bool isWell = nodes.All(static node => node is { State: NodeStatusBody.Up, Problems: null } or { Shards: 0, PlannedShards: 0 })
+            && nodes.All(static node => node.FailedProof is not { IsRepaired: false })
             && processes.All(static process => process is { Answers: true, Problems: [] });
         return isWell ? NetworkStatusBody.Healthy : NetworkStatusBody.Degraded;
     }
@@ -306,7 +325,7 @@ internal sealed class NetworkSurvey(
     private async Task<ProcessStatusBody?> QueryProcessAsync(SiloAddress silo)
     {
         if (silo.Equals(silos.SiloAddress))
-            return self.Report();
+            return self.ReportInFull();
         string peer = $"the process at {silo.Endpoint}";
         try
         {

@@ -1,5 +1,6 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.History;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
@@ -41,9 +42,16 @@ internal sealed record ProcessWarnings(string[] Texts);
 /// <summary>Describes this process.</summary>
 internal sealed class ProcessReporter(
     ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock, SpaceMeter meter,
+    ProofBook proofs, IncidentLog incidents,
     JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null, LossReport? losses = null,
     RecoveryReport? recovery = null, ProcessWarnings? warnings = null)
 {
+    // Every survey fetches the incidents of all processes, so each sends only its newest.
+    private const int MaxSentIncidents = 50;
+
+    /// <summary>Returns this process's report with all its incidents.</summary>
+    public ProcessStatusBody ReportInFull() => Report() with { Incidents = incidents.List() };
+
     public ProcessStatusBody Report()
     {
         ActiveProblemBody[] problems =
@@ -60,7 +68,9 @@ internal sealed class ProcessReporter(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,
             [.. identity.Accounts.Select(account =>
                 new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
-            problems, running, entries, listed, devices, unreadable, space, copies, warnings?.Texts, identity.Resource));
+            problems, running, entries, listed, devices, unreadable, space, copies, warnings?.Texts, identity.Resource,
+            [.. incidents.List().Take(MaxSentIncidents)],
+            [.. from failure in proofs.List(machine) where failure.Proof.IsRepaired select failure.Node]));
     }
 
     private JobBody Describe(JobStatus job)

@@ -15,6 +15,9 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     /// <summary>The capacity that S3 keeps for its own work. It is not shown as free.</summary>
     public long ReservedCapacity { get; set; }
 
+    /// <summary>Measures the encoded bytes that S3's uploads may add to the disks. It is null if this process does not serve S3.</summary>
+    public Func<double>? MeasureUploadRoom { get; set; }
+
     /// <summary>Returns the bytes of slivers that each byte of a large blob takes.</summary>
     public static double ExpansionOf(RedStuffParameters code, EncodingType type) =>
         (double)code.Shards / code.SecondarySymbols + (type == EncodingType.Compact ? 0 : (double)code.Shards / code.PrimarySymbols);
@@ -51,6 +54,7 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         RedStuffParameters code = new(machine.Genesis.Shards);
         ulong unsold = machine.CapacityForSale - Math.Min(machine.UsedCapacity, machine.CapacityForSale);
         double capacity = Math.Max((double)unsold + machine.CountReusableBytes(s3) - ReservedCapacity, 0);
+        capacity = Math.Min(capacity, MeasureUploadRoom?.Invoke() ?? capacity);
         return machine.ExplainNoCompactBlobs() is null
             ? new RoomBody(Fit(EncodingType.RS2), Fit(EncodingType.Compact))
             : new RoomBody(Fit(EncodingType.RS2));

@@ -40,7 +40,8 @@ internal static class ClusterOutlook
             $"{margin.Held} of {margin.Shards} shards hold their data. {disks}{survives}",
             LosesData: true,
             Consequence: $"A {(margin.HasCompactBlobs ? "compact blob" : "blob")} needs {margin.ToRead} shards to be read or rebuilt.",
-            Remedy: "Start the nodes that are down, replace failed disks, and let repairs finish before you stop another.");
+            Remedy: "Start the nodes that are down, replace failed disks, and let repairs finish before you stop another.",
+            Margin: tolerance.Reads);
     }
 
     /// <summary>

@@ -114,6 +114,7 @@ internal sealed class StoreBudget(
             _backlog = backlog;
         _lastRoomOnDisks = RoomOnDisks;
         meter.ReservedCapacity = Reserve;
+        meter.MeasureUploadRoom ??= () => RoomOnDisks;
         return backlog.Usage;
     }
 

@@ -6,10 +6,16 @@ namespace Walrus.Cli.Tests.Nodes;
 public sealed class RehearseCommandTests
 {
     [Fact]
-    public void A_rehearsal_needs_a_node_and_a_token()
+    public void A_rehearsal_needs_a_node() => CliRun.Of("node", "rehearse", "--admin-token-file", "token").AssertFails(2, "NODE");
+
+    [Fact]
+    public void A_stranger_without_a_token_is_told_where_to_run_the_command()
     {
-        CliRun.Of("node", "rehearse", "--admin-token-file", "token").AssertFails(2, "INDEX");
-        CliRun.Of("node", "rehearse", "3").AssertFails(2, "--admin-token-file");
+        using TestGateway gateway = new();
+        gateway.Answer(
+            "/admin/v1/rehearsals/node-3",
+            new ErrorEnvelope(ErrorStatus.Unauthenticated, "ADMIN_TOKEN_REQUIRED", ErrorDomains.Daemon, ""));
+        CliRun.Of(gateway, "node", "rehearse", "node-3").AssertFails(1, "needs an admin token", "Run this on the server");
     }
 
     [Fact]

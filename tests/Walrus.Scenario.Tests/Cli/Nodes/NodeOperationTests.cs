@@ -112,13 +112,13 @@ public sealed class NodeOperationTests : IAsyncDisposable
     public async Task Status_reflects_node_failures_and_a_dead_node_can_be_replaced()
     {
         WalrusNetwork network = await _live.GetAsync();
-        await AssertStatusAsync(0, "Healthy", "Writes survive 1 more node failure, reads 2.");
+        await AssertStatusAsync(0, "Healthy", "Writes survive 1 more node failure, and reads 2.");
         await network.Nodes[1].StopAsync();
-        string degraded = await AssertStatusAsync(3, "Degraded", "Writes survive no further node failure, reads 1.");
+        string degraded = await AssertStatusAsync(3, "Degraded", "One more failed node stops writes. Reads survive 1 more node");
         Assert.Matches(@"node-1 +down +15 ", degraded);
         Assert.Contains("node_stopped: Node node-1 is drained or stopped", degraded, StringComparison.Ordinal);
         await network.Nodes[2].StopAsync();
-        await AssertStatusAsync(4, "Unhealthy", "nothing can be stored. Reads survive no further node failure.");
+        await AssertStatusAsync(4, "Unhealthy", "nothing can be stored. One more failed node makes your files unreadable.");
 
         string replaced = await DoAsync("replace", "node-1", "http://node-9.test:9185", "--capacity", "2GiB");
         Assert.Contains("--node-name node-1 --public-url http://node-9.test:9185", replaced, StringComparison.Ordinal);

@@ -30,7 +30,7 @@ public sealed partial class DocumentedResponsesTests
             "/v1/ledger/info", $"/v1/ledger/accounts/{session.Account.Address}", $"/v1/ledger/objects/{blob.Object}",
             "/v1/ledger/checkpoint", "/v1/ledger/events", "/v1/ledger/blocks/1",
             "/v1/ledger/genesis", $"/v1/ledger/handovers/{ended}", $"/v1/ledger/proofs/blobs/{blob.BlobId}", $"/v1/challenges/{ended}",
-            "/v1/ledger/nodes", "/v1/network/status", "/v1/ledger/members", "/v1/ledger/blocks?from=1",
+            "/v1/ledger/nodes", "/v1/network/status", "/v1/network/history", "/v1/ledger/members", "/v1/ledger/blocks?from=1",
         ];
         foreach (string path in paths)
         {

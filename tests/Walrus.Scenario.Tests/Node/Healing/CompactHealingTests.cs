@@ -44,7 +44,8 @@ public sealed class CompactHealingTests : IAsyncLifetime
     public async Task Three_wiped_nodes_share_one_decode_of_each_compact_blob_and_heal_full_blobs_afterwards()
     {
         NetworkStatusBody status = await _network.Gateway.WaitForAsync("all is complete", static status => status.Tolerance.Reads == 3);
-        Assert.Equal("Writes survive 3 more node failures, reads 3 (full blobs: 6).", status.Tolerance.Describe());
+        Assert.Equal(
+            "Writes survive 3 more node failures, and reads 3. Full blobs survive 6 more node failures.", status.Tolerance.Describe());
         Assert.Equal(new EncodingsBody(new(1, 50_000UL), new(3, 330_001UL)), status.Encodings);
 
         TaskCompletionSource disks = await WipeAsync(0, 1, 2);

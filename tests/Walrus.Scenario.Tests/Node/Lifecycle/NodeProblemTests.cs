@@ -101,9 +101,6 @@ public sealed class NodeProblemTests : IAsyncLifetime
             await _network.Clock.AdvanceEpochsAsync(1, Cancel);
         Assert.Matches("^Node node-3 was not paid for 3 of its shards in epoch .* it did not prove them", _log.FirstOrDefault() ?? "");
 
-        // The problem is reported between the end of a round and the end of its epoch.
-        for (int steps = 0; steps < 240 && !Has(registry, "node_unproven"); steps++)
-            await _network.Clock.AdvanceAsync(TimeSpan.FromSeconds(3), Cancel);
         string reason = await ReportedAsync(registry, "node_unproven");
         Assert.StartsWith("Node node-3 has not proven 3 of its shards", reason, StringComparison.Ordinal);
     }

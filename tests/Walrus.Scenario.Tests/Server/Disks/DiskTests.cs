@@ -36,7 +36,7 @@ public sealed class DiskTests : IAsyncDisposable
         await RestartAsync();
         await StoreAsync(5);
         Guid[] identities = [.. Stores.Select(static store => store.StoreId)];
-        Assert.Contains("Writes survive no further disk failure, reads none.", await Gateway.PrintStatusAsync(), StringComparison.Ordinal);
+        Assert.Contains("One more failed disk makes your files unreadable.", await Gateway.PrintStatusAsync(), StringComparison.Ordinal);
 
         NetworkStatusBody two = await MoveAsync(Create("data", "a"));
         Assert.Equal(Shards / 2, two.Nodes.Where(node => two.Disk(At("a")).Nodes.Contains(node.Name)).Sum(static node => node.Shards));

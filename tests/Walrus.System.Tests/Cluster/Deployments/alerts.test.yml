@@ -164,7 +164,7 @@ tests:
         eval_time: 7m
         exp_alerts:
           - exp_labels: {severity: warning, instance: 'node:9185', node: 0}
-            exp_annotations: {summary: 'Storage node 0 has not proven 4 of its shards, and earns nothing for them in this epoch.'}
+            exp_annotations: {summary: 'Storage node 0 has not proven 4 of its shards in its last storage challenge.'}
 
   - name: Capacity runs out
     interval: 1m

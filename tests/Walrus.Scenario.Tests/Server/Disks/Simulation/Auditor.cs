@@ -97,9 +97,11 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
     }
 
     /// <summary>
-    /// Returns whether the server is healthy. Warnings about low space are ignored if the workload has filled the server.
+    /// Returns whether the server is healthy. Warnings about low space are ignored if the workload has filled the server. A node that
+    /// missed a challenge during a fault rightly stays unproven until the next one, even if it has lost nothing.
     /// </summary>
     private bool IsHealthy(NetworkStatusBody status) => status.Status == NetworkStatusBody.Healthy
+        || (status.Has("node_unproven") && status.Processes[0].Problems.All(static problem => problem.Name == "node_unproven"))
         || (users.HasFilled && status.Processes[0].Problems.All(static problem => problem.Name is "capacity_low" or "running_out"));
 
     private static bool IsRedundancyGood(NetworkStatusBody status) =>

@@ -1,0 +1,108 @@
+using System.ComponentModel;
+using Walrus.Client.Text;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Client.Json;
+
+/// <summary>The response to <c>GET /v1/network/history</c>.</summary>
+internal sealed record HistoryBody(
+    [Description("null if the epoch has not ended, or if this process does not keep its events.")] EpochReportBody? Epoch,
+    [Description("Those of the answering gateway's cluster: ongoing ones first, then the newest.")] IncidentBody[] Incidents);
+
+/// <summary>What happened in an epoch that has ended.</summary>
+internal sealed record EpochReportBody(
+    uint Epoch,
+    [Description("By the network's clock, in Unix milliseconds.")] ulong EndMs,
+    [Keywords("""{"enum":["held","ignored","none"]}"""), Description("ignored: so few shards were proven that it counts as an outage.")]
+    string Challenge,
+    NodeResultBody[] Nodes,
+    [Description("The nodes that got shards when it ended.")] string[] Joined,
+    [Description("The nodes that lost all their shards when it ended.")] string[] Left,
+    [Description("FROST paid to the nodes.")] Amount Rewards,
+    [Description("FROST that nodes lost for unproven shards.")] Amount Penalties,
+    [Description("The size of the blobs when it ended, before encoding; null if this process was not running.")] Amount? StoredBytes,
+    [Description("The shards that changed hands when it ended; null if this process was not running.")] int? MovedShards)
+{
+    public const string Held = "held", Ignored = "ignored", None = "none";
+
+    /// <summary>Returns the challenge's result, or null if no challenge counted.</summary>
+    public LastChallengeBody? Summarize() => Challenge == Held
+        ? new(Epoch, ListNames(NodeResultBody.Passed).Length, ListNames(NodeResultBody.Partial), ListNames(NodeResultBody.Failed))
+        : null;
+
+    /// <summary>Says in one sentence who passed, who failed, who joined or left, and what was paid.</summary>
+    public string Describe()
+    {
+        string?[] clauses =
+        [
+            .. Summarize()?.ListClauses()
+                ?? [Challenge == None ? "there was no storage challenge" : "too few nodes answered for the storage challenge to count"],
+            Joined is [] ? null : $"{HumanText.Names(Joined)} joined the committee",
+            Left is [] ? null : $"{HumanText.Names(Left)} left the committee",
+            Rewards.Value == 0 ? "nothing was paid" : $"the nodes were paid {HumanText.RoundWal(Rewards.Value)}",
+        ];
+        return $"In epoch {Epoch}, {HumanText.Series([.. clauses.OfType<string>()])}.";
+    }
+
+    private string[] ListNames(string result) => [.. from node in Nodes where node.Result == result select node.Name];
+}
+
+/// <summary>A member's part in an epoch.</summary>
+internal sealed record NodeResultBody(
+    ObjectId Id,
+    string Name,
+    [Keywords("""{"enum":["passed","partial","failed","unchallenged"]}"""), Description("failed: it proved less than half of its shards.")]
+    string Result,
+    int Proven,
+    int Unproven,
+    [Description("The unproven shards whose answers the other nodes disputed.")] int Refuted,
+    Amount Reward,
+    [Description("The FROST that it lost for its unproven shards.")] Amount Penalty)
+{
+    public const string Passed = "passed", Partial = "partial", Failed = "failed", Unchallenged = "unchallenged";
+
+    public string Describe() => Result switch
+    {
+        Passed => "passed",
+        Partial => $"partly proven, {Proven} of {Proven + Unproven} shards",
+        Failed => Refuted > 0 ? "failed, answers refuted" : Proven == 0 ? "failed, no answer" : "failed, most shards unproven",
+        _ => "no challenge",
+    };
+}
+
+/// <summary>A problem from its start to its end.</summary>
+internal sealed record IncidentBody(
+    [Description("Named as in /health, or server_stopped, server_crashed or restored.")] string Problem,
+    [Description("The node or disk; null if it concerns a whole process.")] string? Subject,
+    [Description("By the network's clock, in Unix milliseconds.")] ulong StartMs,
+    [Description("null while it lasts.")] ulong? EndMs,
+    uint FirstEpoch,
+    uint LastEpoch,
+    [Description("How often it began. Repeats within 15 minutes are merged.")] int Count = 1,
+    [OmitNull, Description("Its cause or its outcome, if anyone may see them.")] string? Details = null,
+    [OmitNull, Description("As in /health. Only for the server's own user, on loopback.")] string? Reason = null,
+    [OmitNull, Description("The nodes of the disk. Present only for disks.")] string[]? Nodes = null,
+    [OmitNull, Description("When the disk's rebuild began.")] ulong? RebuildMs = null,
+    [OmitNull, Description("The processes that reported it. Absent if the cluster has only one.")] string[]? Processes = null,
+    [OmitNull, Description("What happened, in a few words.")] string? Title = null,
+    [OmitNull, Description("The titles of the incidents that followed from it, which are not listed separately.")]
+    string[]? Consequences = null)
+{
+    public const string Stopped = "server_stopped", Crashed = "server_crashed", Restored = "restored", Unproven = "node_unproven";
+
+    public bool IsOngoing() => EndMs is null;
+
+    public bool Concerns(string node) => Nodes?.Contains(node) ?? Subject == node;
+
+    public bool Touches(uint epoch) => FirstEpoch <= epoch && (epoch <= LastEpoch || IsOngoing());
+
+    public string DescribeEpochs() => FirstEpoch == LastEpoch ? $"epoch {FirstEpoch}" : $"epochs {FirstEpoch} to {LastEpoch}";
+}
+
+/// <summary>The file in which a process keeps its incidents.</summary>
+/// <param name="SeenMs">The last time at which the process is known to have run.</param>
+/// <param name="IsStopped">Whether the process stopped cleanly at that time.</param>
+/// <param name="RestoreMs">The time of the last restore that was recorded.</param>
+/// <param name="Repairs">For each node that was repaired after a failed proof, the epoch of that proof.</param>
+internal sealed record SavedIncidents(
+    IncidentBody[] Incidents, ulong SeenMs, uint SeenEpoch, bool IsStopped, ulong? RestoreMs, Dictionary<string, uint> Repairs);

@@ -1,0 +1,120 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Events;
+
+namespace Walrus.Grains.History;
+
+/// <summary>
+/// Reads past epochs of any age from the ledger. An epoch costs one block if the <see cref="EpochIndex"/> has its mark, and otherwise a
+/// binary search of the headers.
+/// </summary>
+internal sealed partial class EpochArchive(
+    LedgerReplica replica, LedgerArchive blocks, LedgerHistory history, EpochIndex index, ILogger<EpochArchive> logger)
+{
+    private const int MaxCached = 256;
+
+    private readonly ConcurrentDictionary<uint, EpochEnd> _cache = new();
+    private long _reads;
+
+    /// <summary>The number of headers and blocks that have been read.</summary>
+    internal long Reads => Interlocked.Read(ref _reads);
+
+    /// <summary>Returns the block that ended an epoch, or null if the epoch has not ended or its events are not kept.</summary>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
+    public async Task<EpochEnd?> FindEndAsync(uint epoch, CancellationToken cancellationToken)
+    {
+        if (epoch == 0 || epoch >= replica.Read(static machine => machine.Epoch.Value))
+            return null;
+        if (_cache.TryGetValue(epoch, out EpochEnd? known))
+            return known;
+
+        // After a restore, a mark may describe a block that the ledger no longer has.
+        EpochEnd? end = FindMark(epoch) is { } mark ? await ReadAsync(epoch, mark.Height, mark, cancellationToken) : null;
+        end ??= await ReadAsync(epoch, await SearchAsync(epoch, cancellationToken), mark: null, cancellationToken);
+        if (_cache.Count >= MaxCached)
+            _cache.Clear();
+        return end is null ? null : _cache.GetOrAdd(epoch, end);
+    }
+
+    /// <inheritdoc cref="FindEndAsync"/>
+    public async Task<EpochReportBody?> FindAsync(uint epoch, CancellationToken cancellationToken)
+    {
+        if (await FindEndAsync(epoch, cancellationToken) is not { } end)
+            return null;
+        ObjectId[]? next = replica.Read(machine =>
+            machine.Epoch.Value == epoch + 1 ? machine.CurrentCommittee.Members.Select(static member => member.Node).ToArray() : null);
+        next ??= (await FindEndAsync(epoch + 1, cancellationToken))?.Members;
+        return replica.Read(machine => end.Report(next, node => machine.FindNode(node)?.Name is { Length: > 0 } name ? name : $"{node}"));
+    }
+
+    /// <summary>Returns up to <paramref name="count"/> epochs, from <paramref name="newest"/> back to the oldest that is kept.</summary>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
+    public async Task<EpochReportBody[]> ListAsync(uint newest, int count, CancellationToken cancellationToken)
+    {
+        List<EpochReportBody> epochs = [];
+        while (epochs.Count < count && await FindAsync(newest - (uint)epochs.Count, cancellationToken) is { } epoch)
+            epochs.Add(epoch);
+        return [.. epochs];
+    }
+
+    /// <summary>Records the figures of an epoch that has just ended.</summary>
+    /// <exception cref="IOException">The index cannot be written.</exception>
+    public async Task MarkAsync(uint epoch, ulong storedBytes, int movedShards, CancellationToken cancellationToken)
+    {
+        if (await FindEndAsync(epoch, cancellationToken) is not { } end)
+            return;
+        EpochMark mark = new(end.Height, storedBytes, movedShards);
+        _cache[epoch] = end with { Mark = mark };
+        index.Add(epoch, mark);
+    }
+
+    private EpochMark? FindMark(uint epoch)
+    {
+        try
+        {
+            return index.Find(epoch);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            LogUnreadable(logger, epoch, exception);
+            return null;
+        }
+    }
+
+    /// <summary>Returns the height of the last block that began in an epoch. A block that is not kept counts as older.</summary>
+    private async Task<ulong> SearchAsync(uint epoch, CancellationToken cancellationToken)
+    {
+        (ulong low, ulong high) = (0, replica.Read(static machine => machine.Head.Height));
+        while (low < high)
+        {
+            ulong middle = high - (high - low) / 2;
+            bool isLater = (await ReadHeaderAsync(middle, cancellationToken))?.Epoch.Value > epoch;
+            (low, high) = isLater ? (low, middle - 1) : (middle, high);
+        }
+
+        return low;
+    }
+
+    private async Task<EpochEnd?> ReadAsync(uint epoch, ulong height, EpochMark? mark, CancellationToken cancellationToken)
+    {
+        if (await ReadHeaderAsync(height, cancellationToken) is not { } header || header.Epoch.Value != epoch)
+            return null;
+        Interlocked.Increment(ref _reads);
+        IReadOnlyList<LedgerEvent> all = await history.OfBlockAsync(height, cancellationToken) ?? [];
+        LedgerEvent[] events = [.. all.Where(static item => item.Body is EpochRewardsPaid or ChallengeSettled or ActiveSetUpdated)];
+        return events.Any(static item => item.Body is EpochRewardsPaid) ? new EpochEnd(height, header.TimestampMs, events, mark) : null;
+    }
+
+    private Task<BlockHeader?> ReadHeaderAsync(ulong height, CancellationToken cancellationToken)
+    {
+        Interlocked.Increment(ref _reads);
+        return blocks.FindHeaderAsync(height, cancellationToken);
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "The figures of epoch {Epoch} cannot be read, so it is shown without them.")]
+    private static partial void LogUnreadable(ILogger logger, uint epoch, Exception exception);
+}

@@ -1,0 +1,127 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Json;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
+using Walrus.Ledger;
+
+namespace Walrus.Grains.History;
+
+/// <summary>
+/// Records the end of each epoch, and this process's incidents. A history that cannot be written is logged and shown with the job, but it
+/// is not a health problem, because nothing depends on it.
+/// </summary>
+internal sealed partial class HistoryJob(
+    EpochArchive epochs, IncidentRecorder incidents, ProofBook proofs, LedgerReplica replica, NetworkClock clock,
+    IHostApplicationLifetime lifetime, ILogger<HistoryJob> logger) : IWakingJob, IHostedService
+{
+    private const uint MaxEpochsBack = 30;
+
+    // A block's events reach the event log a moment after the block.
+    private const int MaxAttempts = 5;
+
+    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
+
+    private uint? _epoch;
+    private int _attempts;
+    private long? _observedAt;
+    private volatile string? _failure;
+
+    public JobOptions Options { get; } = new("history") { IsReportedElsewhere = true };
+
+    public string? Progress => _failure is null ? null : "failed to read or write its files; see the log";
+
+    public Task NextWakeUp() => replica.NextMove();
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => TryAsync(() =>
+    {
+        incidents.Save(isStopped: true);
+        return Task.CompletedTask;
+    });
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        bool isNewEpoch = replica.Read(static machine => machine.Epoch.Value) != _epoch;
+        if (isNewEpoch)
+            await TryAsync(() => FollowEpochsAsync(cancellationToken));
+
+        // The parts of a stopping process report problems that are no incidents.
+        bool isDue = isNewEpoch || _observedAt is not { } observedAt || clock.Underlying.GetElapsedTime(observedAt) >= Pace / 2;
+        if (isDue && !lifetime.ApplicationStopping.IsCancellationRequested)
+        {
+            _observedAt = clock.Underlying.GetTimestamp();
+            incidents.Observe();
+            await TryAsync(() =>
+            {
+                if (incidents.SaveIfDue())
+                    _failure = null;
+                return Task.CompletedTask;
+            });
+        }
+
+        return StepResult.DueIn(Pace, clock.Underlying);
+    }
+
+    private static int CountMovedShards(LedgerMachine machine) => machine.CurrentCommittee.Members
+        .Sum(member => member.Shards.Except(machine.PreviousCommittee?.Find(member.Node)?.Shards ?? []).Count());
+
+    private async Task FollowEpochsAsync(CancellationToken cancellationToken)
+    {
+        (uint current, ulong stored, int moved) =
+            replica.Read(static machine => (machine.Epoch.Value, machine.CertifiedBytes, CountMovedShards(machine)));
+        uint? before = _epoch;
+        EpochReportBody? held = null;
+        bool waits = false;
+        try
+        {
+            waits = current > 1 && await epochs.FindEndAsync(current - 1, cancellationToken) is null && ++_attempts < MaxAttempts;
+            if (!waits)
+                held = await FindHeldAsync(current, Math.Max(before ?? 0, current - Math.Min(current, MaxEpochsBack)), cancellationToken);
+        }
+        finally
+        {
+            // Even if the events cannot be read, the ledger still knows who has failed the last challenge.
+            if (!waits)
+            {
+                (_epoch, _attempts) = (current, 0);
+                proofs.Follow(current, held);
+            }
+        }
+
+        if (!waits && before == current - 1)
+            await epochs.MarkAsync(current - 1, stored, moved, cancellationToken);
+    }
+
+    /// <summary>Returns the newest epoch from <paramref name="oldest"/> on whose challenge counted.</summary>
+    private async Task<EpochReportBody?> FindHeldAsync(uint current, uint oldest, CancellationToken cancellationToken)
+    {
+        for (uint next = current; next > oldest && await epochs.FindAsync(next - 1, cancellationToken) is { } epoch; next--)
+        {
+            if (epoch.Challenge == EpochReportBody.Held)
+                return epoch;
+        }
+
+        return null;
+    }
+
+    private async Task TryAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or EventsUnreadableException)
+        {
+            if (_failure != exception.Message)
+                LogFailure(logger, exception.Message);
+            _failure = exception.Message;
+        }
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "The history of incidents and epochs is incomplete. Nothing else is affected. {Cause}")]
+    private static partial void LogFailure(ILogger logger, string cause);
+}

@@ -1,0 +1,73 @@
+using Walrus.Client.Json;
+using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
+using Walrus.Grains.Nodes;
+
+namespace Walrus.Grains.History;
+
+/// <summary>Describes what is wrong now: the problems of <c>/health</c>, told separately for each node and each disk.</summary>
+internal sealed class IncidentSources(
+    HealthRegistry registry, ProofBook proofs, LedgerReplica replica, ProcessIdentity identity, LocalNodes own, DiskReport? disks = null)
+{
+    /// <summary>Returns each problem as an incident that has just begun.</summary>
+    public List<IncidentBody> List(ulong nowMs, uint epoch)
+    {
+        IncidentBody blank = new("", Subject: null, nowMs, EndMs: null, epoch, epoch);
+        List<(Problem Problem, string? Node, string Reason)> problems = registry.ListByNode();
+        IEnumerable<IncidentBody> plain =
+            from active in problems
+            where active.Problem.Name != IncidentBody.Unproven && ProblemWords.FindDiskState(active.Problem.Name) is null
+            let startMs = nowMs - Math.Min(nowMs, (ulong)active.Problem.Grace.TotalMilliseconds)
+            select blank with { Problem = active.Problem.Name, Subject = active.Node, StartMs = startMs, Reason = active.Reason };
+        bool hasDiskProblem = problems.Exists(static active =>
+            active.Problem.Name == NetworkSurvey.NodeRebuilding.Name || ProblemWords.FindDiskState(active.Problem.Name) is not null);
+        return [.. plain, .. hasDiskProblem ? ListDisks(blank) : [], .. ListProofs(blank)];
+    }
+
+    /// <summary>Adds to a failed proof why it is no longer a problem.</summary>
+    public IncidentBody Finish(IncidentBody incident)
+    {
+        if (incident is not { Problem: IncidentBody.Unproven, Subject: { } node })
+            return incident;
+        string outcome = replica.Read(machine =>
+            proofs.Find(machine, node) is not null ? "It was then repaired."
+            : machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)!.Name != node) ? "It then left the committee."
+            : machine.CertifiedCount == 0 ? "Then no blob was left to prove."
+            : "It then passed a challenge.");
+        return incident with { Details = $"{incident.Details} {outcome}" };
+    }
+
+    private static string? FindProblem(DiskBody disk) => disk.State switch
+    {
+        DiskBody.Failed => "disk_failed",
+        DiskBody.Missing => "disk_missing",
+        DiskBody.Hung => "disk_hung",
+        DiskBody.ReadOnly => "disk_read_only",
+        _ => null,
+    };
+
+    private IEnumerable<IncidentBody> ListDisks(IncidentBody blank) =>
+        from disk in disks?.ListDisks() ?? []
+        let problem = FindProblem(disk)
+        where problem is not null || disk.Rebuild is not null
+        select blank with
+        {
+            Problem = problem ?? NetworkSurvey.NodeRebuilding.Name,
+            Subject = disk.Name,
+            Nodes = disk.Nodes,
+            Reason = problem is null ? null : registry.FindReason(problem),
+            RebuildMs = problem is null ? blank.StartMs : null,
+        };
+
+    /// <summary>Lists failed proofs, also of other operators. A process that runs only nodes leaves those to the gateways.</summary>
+    private IEnumerable<IncidentBody> ListProofs(IncidentBody blank) =>
+        from failure in replica.MayBeOutdated ? [] : replica.Read(proofs.List)
+        where !failure.Proof.IsRepaired && (identity.Roles is not ["node"] || own.All.Any(node => node.Name == failure.Node))
+        select blank with
+        {
+            Problem = IncidentBody.Unproven,
+            Subject = failure.Node,
+            FirstEpoch = failure.Proof.Epoch,
+            Details = failure.Proof.DescribeCause(),
+        };
+}

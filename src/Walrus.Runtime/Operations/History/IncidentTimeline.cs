@@ -1,0 +1,86 @@
+using Walrus.Client.Json;
+
+namespace Walrus.Grains.History;
+
+/// <summary>
+/// Combines the incidents of a cluster's processes. What several have seen is listed once, and consequences are listed under their cause.
+/// </summary>
+internal static class IncidentTimeline
+{
+    // Processes notice the same failure at different times, because they probe periodically and then wait for a grace period.
+    private const ulong SlackMs = 60_000;
+
+    private static readonly HashSet<string> Outages = ["node_stopped", "nodes_down"];
+
+    private static readonly HashSet<string> OfOneNode =
+        ["nodes_down", "nodes_impaired", "node_disk", "node_idle", "node_rebuilding", "node_repairs", IncidentBody.Unproven];
+
+    private static readonly HashSet<string> OfAnyNode = ["compact_at_risk", "s3_compact_fallback", "peer_unreachable"];
+
+    public static IncidentBody[] Of(IReadOnlyList<ProcessStatusBody> processes)
+    {
+        IEnumerable<IncidentBody> reported =
+            from process in processes
+            from incident in process.Incidents ?? []
+            select incident with { Processes = processes.Count > 1 ? [process.Name] : null };
+        List<IncidentBody> all =
+        [
+            .. reported.GroupBy(static incident => (incident.Problem, incident.Subject, FindPlace(incident))).SelectMany(Merge)
+                .Select(static incident => incident with { Title = IncidentWords.Describe(incident) })
+                .OrderBy(static incident => incident.StartMs),
+        ];
+        return [.. Sort(Fold(all))];
+    }
+
+    public static IEnumerable<IncidentBody> Sort(IEnumerable<IncidentBody> incidents) =>
+        incidents.OrderByDescending(static incident => (incident.IsOngoing(), incident.StartMs));
+
+    /// <summary>Returns copies without the reasons, which name hosts and folders.</summary>
+    public static IncidentBody[] WithoutReasons(this IEnumerable<IncidentBody> incidents) =>
+        [.. incidents.Select(static incident => incident with { Reason = null })];
+
+    // Every process numbers its own disks.
+    private static string? FindPlace(IncidentBody incident) => incident.Nodes is null ? null : incident.Processes?[0];
+
+    private static List<IncidentBody> Merge(IEnumerable<IncidentBody> same)
+    {
+        List<IncidentBody> merged = [];
+        foreach (IncidentBody next in same.OrderBy(static incident => incident.StartMs))
+        {
+            if (merged is not [.., var last] || next.StartMs > last.EndMs + SlackMs)
+            {
+                merged.Add(next);
+                continue;
+            }
+
+            merged[^1] = last with
+            {
+                EndMs = last.EndMs is { } first && next.EndMs is { } second ? Math.Max(first, second) : null,
+                LastEpoch = Math.Max(last.LastEpoch, next.LastEpoch),
+                Count = Math.Max(last.Count, next.Count),
+                Processes = last.Processes?.Union(next.Processes ?? []).ToArray(),
+            };
+        }
+
+        return merged;
+    }
+
+    private static IEnumerable<IncidentBody> Fold(List<IncidentBody> all)
+    {
+        IncidentBody[] outages = [.. all.Where(static incident => incident.Nodes is not null || Outages.Contains(incident.Problem))];
+        IncidentBody[] causes = Array.FindAll(outages, outage => !outages.Any(other => Explains(other, outage)));
+        ILookup<IncidentBody?, IncidentBody> byCause = all.ToLookup(incident => Array.Find(causes, cause => Explains(cause, incident)));
+        return from incident in byCause[null]
+               let titles = byCause[incident].Select(static effect => effect.Title!).Distinct().ToArray()
+               select titles is [] ? incident : incident with { Consequences = titles };
+    }
+
+    /// <summary>Returns whether one incident follows from another. One that still lasts after its cause stands alone.</summary>
+    private static bool Explains(IncidentBody cause, IncidentBody effect)
+    {
+        bool isRelated = OfAnyNode.Contains(effect.Problem)
+            || (OfOneNode.Contains(effect.Problem) && effect is { Nodes: null, Subject: { } node } && cause.Concerns(node));
+        bool isDuring = effect.StartMs + SlackMs >= cause.StartMs && !(effect.StartMs > cause.EndMs);
+        return isRelated && isDuring && cause.Problem != effect.Problem && (cause.IsOngoing() || !effect.IsOngoing());
+    }
+}

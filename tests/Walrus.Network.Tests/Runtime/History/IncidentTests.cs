@@ -1,0 +1,96 @@
+using Walrus.Client.Json;
+using Walrus.Grains.History;
+
+namespace Walrus.Grains.Tests.History;
+
+/// <summary>Tests how a process records its incidents, and how those of a cluster become one timeline. Times are in minutes.</summary>
+public sealed class IncidentTests
+{
+    private const ulong Minute = 60_000;
+
+    private IncidentLog _log = new();
+
+    [Fact]
+    public void Repeats_within_a_quarter_of_an_hour_are_merged()
+    {
+        foreach (ulong start in (ulong[])[0, 10, 60])
+        {
+            Observe(start, Begin("nodes_down", "node-1", start));
+            Observe(start + 2);
+        }
+
+        Assert.Equal(
+            [(60 * Minute, 62 * Minute, 1), (0, 12 * Minute, 2)],
+            _log.List().Select(static incident => (incident.StartMs, incident.EndMs!.Value, incident.Count)));
+    }
+
+    [Fact]
+    public void A_problem_that_keeps_returning_does_not_displace_others()
+    {
+        Observe(0, Begin("spool_full", subject: null, 0));
+        for (ulong hour = 1; hour <= 2 * IncidentLog.MaxIncidents; hour++)
+        {
+            Observe(60 * hour, Begin("nodes_down", "node-1", 60 * hour));
+            Observe(60 * hour + 1);
+        }
+
+        Assert.Equal((IncidentLog.MaxIncidents, "spool_full"), (_log.List().Length, _log.List()[^1].Problem));
+    }
+
+    [Fact]
+    public void A_disk_has_one_incident_from_its_failure_through_a_restart_to_the_end_of_its_rebuild()
+    {
+        Observe(4, Disk("disk_failed", 4));
+        IncidentBody[] saved = _log.List();
+        _log = new IncidentLog();
+        _log.Load(saved, 100 * Minute);
+        Observe(100, Disk("node_rebuilding", 100) with { RebuildMs = 100 * Minute });
+        Assert.Equal("disk-2 failed, and is being rebuilt", IncidentWords.Describe(Assert.Single(_log.List())));
+        Observe(113);
+
+        IncidentBody incident = Assert.Single(_log.List());
+        Assert.Equal(
+            ("disk-2 failed at 4, and was rebuilt at 113.", 1),
+            (IncidentWords.Tell(incident, static ms => $"{ms / Minute}"), incident.Count));
+    }
+
+    [Fact]
+    public void What_two_processes_have_seen_is_listed_once_but_their_disks_stay_apart()
+    {
+        IncidentBody[] timeline = IncidentTimeline.Of(
+        [
+            Process("a", Begin("nodes_down", "node-7", 1) with { EndMs = 5 * Minute }, Disk("disk_failed", 20)),
+            Process("b", Begin("nodes_down", "node-7", 2) with { EndMs = 6 * Minute }, Disk("disk_failed", 21)),
+        ]);
+
+        Assert.Equal(
+            ["disk-2 failed: b", "disk-2 failed: a", "node-7 was down: a, b"],
+            timeline.Select(static incident => $"{incident.Title}: {string.Join(", ", incident.Processes!)}"));
+        Assert.Equal((Minute, 6 * Minute), (timeline[^1].StartMs, timeline[^1].EndMs));
+    }
+
+    [Fact]
+    public void Consequences_are_listed_under_their_cause_unless_they_outlast_it()
+    {
+        IncidentBody[] timeline = IncidentTimeline.Of(
+        [
+            Process(
+                "a", Disk("disk_failed", 1) with { EndMs = 9 * Minute }, Begin("node_disk", "node-1", 1) with { EndMs = 8 * Minute },
+                Begin("node_disk", "node-5", 2) with { EndMs = 8 * Minute }, Begin("node_unproven", "node-1", 3)),
+        ]);
+
+        Assert.Equal(
+            ["node-1 failed its storage proof", "node-5 was refusing uploads", "disk-2 failed, and was rebuilt"],
+            timeline.Select(static incident => incident.Title));
+        Assert.Equal(["node-1 was refusing uploads"], timeline[^1].Consequences!);
+    }
+
+    private static IncidentBody Begin(string problem, string? subject, ulong minute) => new(problem, subject, minute * Minute, null, 1, 1);
+
+    private static IncidentBody Disk(string problem, ulong minute) => Begin(problem, "disk-2", minute) with { Nodes = ["node-1"] };
+
+    private static ProcessStatusBody Process(string name, params IncidentBody[] incidents) =>
+        new(name, Answers: true, [], IsOrderer: false, 0, [], [], Incidents: incidents);
+
+    private void Observe(ulong minute, params IncidentBody[] present) => _log.Update(present, minute * Minute, 1, static ended => ended);
+}
