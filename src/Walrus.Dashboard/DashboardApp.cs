@@ -17,6 +17,7 @@ using Walrus.Dashboard.SignIn;
 using Walrus.Dashboard.Watching;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
+using Walrus.Grains.History;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -66,6 +67,7 @@ public static class DashboardApp
         services.AddSingleton(_ => CreateTrends(process));
         services.AddSingleton(viewer => CreateWatch(process, viewer.GetRequiredService<NetworkTrends>(), options));
         services.AddSingleton(_ => process.GetRequiredService<NetworkSurvey>());
+        services.AddSingleton(_ => process.GetRequiredService<EpochArchive>());
         services.AddSingleton(_ => new TranscriptAudits(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<DevelopmentControls>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerBook>(process));
@@ -100,6 +102,7 @@ public static class DashboardApp
         EpochHistorian historian = ActivatorUtilities.CreateInstance<EpochHistorian>(process);
         NetworkWatch watch = ActivatorUtilities.CreateInstance<NetworkWatch>(process, CreateProbe(process), historian, trends);
         watch.Board = process.GetService<HealthRegistry>();
+        watch.Epochs = process.GetRequiredService<EpochArchive>();
         watch.Consensus = process.GetService<ConsensusMonitor>();
         // Only a silo can query other processes.
         NetworkSurvey? survey = process.GetService<ISiloStatusOracle>() is null ? null : process.GetRequiredService<NetworkSurvey>();

@@ -28,6 +28,24 @@ document.addEventListener('click', event => {
   setTimeout(() => { button.ariaLabel = label; }, 1500);
 });
 
+// Signing out also ends the S3 session.
+document.addEventListener('submit', event => {
+  if (event.target.getAttribute('action') !== 'sign-out') return;
+  try { event.target.s3.value = localStorage.getItem('walrus-s3-session') ?? ''; } catch { /* The browser has kept no session. */ }
+}, true);
+
+// The arrow keys move between the cells of the grid of epochs.
+document.addEventListener('keydown', event => {
+  const step = { ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0] }[event.key];
+  const cell = event.target.closest?.('.grid :is(th, td)');
+  if (!step || !cell || event.altKey || event.ctrlKey || event.metaKey) return;
+  const row = cell.closest('table').rows[cell.parentElement.rowIndex + step[0]];
+  let next = row?.cells[cell.cellIndex + step[1]];
+  while (next && !next.checkVisibility()) next = row.cells[next.cellIndex + step[1]];
+  next?.querySelector('a')?.focus();
+  event.preventDefault();
+});
+
 // The menu of narrow screens closes when a page is chosen, and on Escape. The key / leads to the search.
 const menuButton = () => document.querySelector('.menu-button');
 document.addEventListener('click', event => {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
 using Walrus.Client.Http;
@@ -45,6 +46,16 @@ internal sealed class S3SignIns(DashboardOptions options) : IDisposable
     public S3Client? CreateRootClient() =>
         options.S3.FindRootKey?.Invoke() is var (accessKey, secretKey) ? CreateClient(accessKey, secretKey) : null;
 
+    /// <summary>Begins a session and returns its token, or returns null if this is not the root key of this process's S3.</summary>
+    public string? SignInAsRoot(string accessKey, string secretKey)
+    {
+        bool isRoot = options.S3.FindRootKey?.Invoke() is var (rootAccess, rootSecret)
+            && CryptographicOperations.FixedTimeEquals(Hash(accessKey, secretKey), Hash(rootAccess, rootSecret));
+        return isRoot && options.S3.Endpoint is not null ? Clients.Add(CreateClient(accessKey, secretKey)) : null;
+
+        static byte[] Hash(string access, string secret) => SHA256.HashData(Encoding.UTF8.GetBytes($"{access.Length} {access}{secret}"));
+    }
+
     /// <summary>Returns whether S3 serves a URL without a signature.</summary>
     /// <exception cref="S3ClientException">S3 does not respond.</exception>
     public async Task<bool> IsPublicAsync(Uri url, CancellationToken cancellationToken)
@@ -71,7 +82,7 @@ internal sealed class S3SignIns(DashboardOptions options) : IDisposable
 /// </summary>
 internal sealed class S3Session(DashboardOptions options, S3SignIns signIns, NavigationManager navigation, IJSRuntime script)
 {
-    // The name of the local storage entry for the session token. sign-in.js also uses this name to remove the entry.
+    // The name of the local storage entry for the session token. sign-in.js and dashboard.js also use this name.
     private const string Entry = "walrus-s3-session";
 
     private string? _token;

@@ -1,7 +1,9 @@
+using System.Security.Claims;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Authorization;
 using Walrus.Client.Json;
 using Walrus.Dashboard.Http;
+using Walrus.Dashboard.SignIn;
 using Walrus.Dashboard.Views;
 
 namespace Walrus.Dashboard.Parts;
@@ -9,19 +11,30 @@ namespace Walrus.Dashboard.Parts;
 /// <summary>The base class for components that show as much of the status as the viewer may see.</summary>
 public abstract class StatusComponent : ComponentBase
 {
-    private bool _isOwner;
+    private bool _isOwner, _isSignedIn;
 
     /// <summary>The current state of the network.</summary>
     [CascadingParameter]
     public NetworkView View { get; set; } = null!;
 
-    /// <summary>The status, or null until the cluster has been queried. Folder paths are included only for the server's owner.</summary>
-    private protected NetworkStatusBody? Status => _isOwner ? View.Moment.StatusForOwner : View.Moment.Status;
+    /// <summary>
+    /// The status, or null until the cluster has been queried. The server's owner sees all of it. A viewer who has signed in sees the
+    /// folders and devices of the disks, so that the right one is replaced.
+    /// </summary>
+    private protected NetworkStatusBody? Status => _isOwner ? View.Moment.StatusForOwner
+        : _isSignedIn ? View.Moment.StatusForOwner?.WithoutReasons(keepsDisks: true)
+        : View.Moment.Status;
+
+    /// <summary>The incidents. Their reasons are included only for the server's owner.</summary>
+    private protected IncidentBody[] Incidents => _isOwner ? View.Moment.IncidentsForOwner : View.Moment.Incidents;
 
     [Inject]
     private AuthenticationStateProvider Viewer { get; set; } = null!;
 
     /// <inheritdoc/>
-    protected override async Task OnInitializedAsync() =>
-        _isOwner = (await Viewer.GetAuthenticationStateAsync()).User.IsInRole(Owners.Role);
+    protected override async Task OnInitializedAsync()
+    {
+        ClaimsPrincipal user = (await Viewer.GetAuthenticationStateAsync()).User;
+        (_isOwner, _isSignedIn) = (user.IsInRole(Owners.Role), SignInGate.HasSession(user));
+    }
 }

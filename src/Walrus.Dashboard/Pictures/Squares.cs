@@ -23,4 +23,8 @@ internal static class Squares
             CultureInfo.InvariantCulture,
             $"M{shard % columns * Step + 1 + inset} {shard / columns * Step + 1 + inset}h{side}v{side}h-{side}z")));
     }
+
+    /// <summary>Returns the SVG path for a cross in the square of each given shard.</summary>
+    public static string Cross(IEnumerable<int> shards, int columns) => string.Concat(shards.Select(shard => string.Create(
+        CultureInfo.InvariantCulture, $"M{shard % columns * Step + 6} {shard / columns * Step + 6}l7 7m0 -7l-7 7")));
 }

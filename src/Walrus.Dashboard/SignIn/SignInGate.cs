@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Dashboard.Buckets;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Dashboard.SignIn;
@@ -60,6 +61,9 @@ internal sealed class SignInGate(SignInOptions options, bool guardsMetrics)
     public static ClaimsPrincipal CreateSession() =>
         new(new ClaimsIdentity([new(SessionClaim, RandomNumberGenerator.GetHexString(32))], Cookies));
 
+    /// <summary>Returns whether a viewer has signed in. The gate lets no request with an ended session reach a page.</summary>
+    public static bool HasSession(ClaimsPrincipal viewer) => viewer.HasClaim(static claim => claim.Type == SessionClaim);
+
     /// <summary>Redirects the browser to the sign-in page.</summary>
     public static void ShowPage(HttpContext http, string? target, SignInError? error = null)
     {
@@ -80,9 +84,14 @@ internal sealed class SignInGate(SignInOptions options, bool guardsMetrics)
         open.MapGet("/sign-in", RenderPageAsync);
         open.MapPost("/sign-out", SignOutAsync);
         if (options is TokenSignIn token)
+        {
             open.MapPost("/sign-in", http => CheckTokenAsync(http, token));
+            open.MapPost("/sign-in/key", CheckRootKeyAsync);
+        }
         else
+        {
             open.MapGet("/sign-in/openid", http => OpenIdProvider.Of(http).ChallengeAsync(http, TargetOf(http)));
+        }
     }
 
     private async Task GuardAsync(HttpContext http, RequestDelegate next)
@@ -165,7 +174,7 @@ internal sealed class SignInGate(SignInOptions options, bool guardsMetrics)
 
     private static async Task CheckTokenAsync(HttpContext http, TokenSignIn token)
     {
-        if (!token.Accepts(await ReadTokenAsync(http.Request)))
+        if (!token.Accepts(await ReadFieldAsync(http.Request, "token")))
         {
             ShowPage(http, TargetOf(http), SignInError.WrongToken);
             return;
@@ -175,11 +184,28 @@ internal sealed class SignInGate(SignInOptions options, bool guardsMetrics)
         http.Response.Redirect(TargetOf(http));
     }
 
-    private static async Task<string> ReadTokenAsync(HttpRequest request)
+    /// <summary>
+    /// Signs in to both the dashboard and S3. The S3 session must not be in a cookie, so a page hands it to the browser's storage.
+    /// </summary>
+    private static async Task CheckRootKeyAsync(HttpContext http)
+    {
+        (string accessKey, string secretKey) = (await ReadFieldAsync(http.Request, "access"), await ReadFieldAsync(http.Request, "secret"));
+        if (http.RequestServices.GetRequiredService<S3SignIns>().SignInAsRoot(accessKey, secretKey) is not { } s3Session)
+        {
+            ShowPage(http, TargetOf(http), SignInError.WrongKey);
+            return;
+        }
+
+        await http.SignInAsync(CreateSession(), new AuthenticationProperties { IsPersistent = true });
+        http.Response.Headers.CacheControl = "no-store";
+        await new RazorComponentResult<SignInPage>(new { Target = TargetOf(http), S3Session = s3Session }).ExecuteAsync(http);
+    }
+
+    private static async Task<string> ReadFieldAsync(HttpRequest request, string name)
     {
         try
         {
-            return request.HasFormContentType ? (await request.ReadFormAsync())["token"].ToString().Trim() : "";
+            return request.HasFormContentType ? (await request.ReadFormAsync())[name].ToString().Trim() : "";
         }
         catch (Exception malformed) when (malformed is InvalidDataException or IOException)
         {
@@ -198,6 +224,7 @@ internal sealed class SignInGate(SignInOptions options, bool guardsMetrics)
             SignedOut?.Invoke(session.Id);
         }
 
+        http.RequestServices.GetRequiredService<S3SignIns>().Clients.Remove(await ReadFieldAsync(http.Request, "s3"));
         await http.SignOutAsync(Cookies);
         ShowPage(http, target: null);
     }
@@ -216,6 +243,7 @@ internal sealed class SignInGate(SignInOptions options, bool guardsMetrics)
     private static string? Explain(SignInError error) => error switch
     {
         SignInError.WrongToken => "This token is not valid.",
+        SignInError.WrongKey => "This is not the server's root key. With another key, sign in with the token first.",
         SignInError.NotAllowed => "Your account is not allowed to use this dashboard. Ask its operator.",
         SignInError.Failed => "Signing in failed. Try again; the server's log has the reason.",
         _ => null,
@@ -230,4 +258,5 @@ internal enum SignInError
     WrongToken,
     NotAllowed,
     Failed,
+    WrongKey,
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+using Walrus.Client.Json;
 using Walrus.Dashboard.Views;
 using Walrus.Grains.Health;
 
@@ -11,7 +13,8 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
     /// <summary>Describes the node's incidents in the epoch, or returns null if it had none.</summary>
     public NodeStory? Tell()
     {
-        Incident?[] candidates = [TellStart(), TellOutage(), TellChallenge(), TellExclusion(), IsNow ? TellProspect() : TellEnd()];
+        Incident?[] candidates =
+            [TellStart(), .. TellRecorded(), TellOutage(), TellChallenge(), TellExclusion(), IsNow ? TellProspect() : TellEnd()];
         Incident[] incidents = [.. candidates.OfType<Incident>()];
         if (incidents is [])
             return null;
@@ -46,6 +49,24 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
         Exclusion? cause = membership.FindCause(node.Id, epoch - 1);
         return new Incident(LevelOf(cause), "left the committee", $"It lost its shards when this epoch began{Because(cause)}.");
+    }
+
+    /// <summary>Tells of the node's outages and disks from the timeline, because its present state says nothing about the past.</summary>
+    private IEnumerable<Incident> TellRecorded() =>
+        from recorded in ListRecorded()
+        where !(IsNow && recorded is { EndMs: null, Nodes: null })
+        orderby recorded.StartMs
+        let headline = recorded.Nodes is null ? "had an outage" : "had trouble with a disk"
+        select new Incident(Level.Notice, headline, IncidentWords.Tell(recorded, FormatTime));
+
+    private IEnumerable<IncidentBody> ListRecorded() => view.Moment.Incidents
+        .Where(recorded => recorded.Touches(epoch) && recorded.Concerns(node.Name))
+        .Where(static recorded => recorded.Nodes is not null || recorded.Problem is "node_stopped" or "nodes_down" or "node_rebuilding");
+
+    private string FormatTime(ulong milliseconds)
+    {
+        DateTime time = Words.At(milliseconds).UtcDateTime;
+        return time.ToString(time.Date == view.Moment.Now.UtcDateTime.Date ? "HH:mm" : "HH:mm 'on' d MMM", CultureInfo.InvariantCulture);
     }
 
     private Incident? TellOutage() => node.Sign switch
@@ -126,6 +147,8 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
     {
         if (view.Moment.TroubledDisks.FirstOrDefault(entry => entry.Disk.Nodes.Contains(node.Name)).Trouble is { } trouble)
             return $"{trouble}. Follow the advice at the top of this page.";
+        if (node.Sign is not { Answers: false } && view.Moment.AdviseOnProof(node.Id) is { } remedy)
+            return view.Moment.FindFailedProof(node.Id)!.IsRepaired ? node.Advice ?? $"Nothing. {remedy}" : remedy;
         if (node.Advice is { } advice)
             return advice;
         if (node.Standing is { Exclusion: Exclusion.Retired })
@@ -135,9 +158,11 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
         if (node.Shards == 0)
             return "Nothing. It is about to get shards again.";
         NodeRecord? last = node.Records.FirstOrDefault(static record => record.Outcome is not null);
-        return last is { Outcome.Unproven: [] } && last.Epoch > epoch
-            ? $"Nothing. It passed the storage challenge of epoch {last.Epoch}."
-            : "Its log gives the cause. `walrus node rehearse` checks whether it would pass a challenge now.";
+        if (last is { Outcome.Unproven: [] } && last.Epoch > epoch)
+            return $"Nothing. It passed the storage challenge of epoch {last.Epoch}.";
+        return ListRecorded().Any(static recorded => !recorded.IsOngoing())
+            ? "Nothing. The cause is over."
+            : $"On the server, {FailedProofBody.FormatRehearsal(node.Name)} checks whether it would pass a challenge now.";
     }
 
     private sealed record Incident(Level Level, string Headline, string Details);

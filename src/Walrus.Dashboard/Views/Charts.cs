@@ -30,7 +30,7 @@ internal sealed class Charts(NetworkMoment moment, TimeRange range)
         .. moment.HasTraffic ? OfTraffic() : [],
         Bytes(
             "Stored data",
-            Line("user data", "green", static point => point.UserBytes),
+            Line("user data", "violet", static point => point.UserBytes),
             Line("encoded", "blue", static point => point.Stored)),
         new("Nodes", Times, Count, moment.Ledger.Current.Members.Count, Line("up", "green", static point => point.NodesUp)),
         OfChallenges(),
@@ -56,7 +56,7 @@ internal sealed class Charts(NetworkMoment moment, TimeRange range)
             "Requests", Times, PerSecond, 1,
             Rate("reads", "blue", static point => point.Reads.Count),
             Rate("writes", "violet", static point => point.Stores.Count),
-            Rate("S3", "green", static point => point.Counts.S3)),
+            Rate("S3", "slate", static point => point.Counts.S3)),
         new(
             "Errors", Times, PerSecond, 1,
             Rate("server (5xx)", "red", static point => point.Counts.ServerErrors),
@@ -65,7 +65,7 @@ internal sealed class Charts(NetworkMoment moment, TimeRange range)
             "Average latency", Times, Seconds, 0.002,
             Line("read", "blue", static point => point.Reads.Average?.TotalSeconds),
             Line("write", "violet", static point => point.Stores.Average?.TotalSeconds),
-            Line("S3", "green", static point => point.S3.Average?.TotalSeconds)),
+            Line("S3", "slate", static point => point.S3.Average?.TotalSeconds)),
     ];
 
     private Chart OfChallenges()
@@ -73,7 +73,7 @@ internal sealed class Charts(NetworkMoment moment, TimeRange range)
         ChallengeSettled[] held =
             [.. moment.History.Epochs.Select(static epoch => epoch.Challenge).OfType<ChallengeSettled>().Take(MaxEpochs).Reverse()];
         ChartAxis epochs = ChartAxis.OfEpochs([.. held.Select(static challenge => challenge.Epoch.Value)]);
-        TrendLine proven = new("of shards proven", "green", [.. held.Select(ProvenShare)]);
+        TrendLine proven = new("of shards proven", "blue", [.. held.Select(ProvenShare)]);
         return new Chart("Storage challenges by epoch", epochs, Percent, 1, proven) { HasBars = true };
     }
 

@@ -90,10 +90,16 @@ public sealed record NetworkHealth(
         string nodes = away == 0
             ? $"All {members.Count} nodes {(health.Impaired == 0 ? "are up" : "respond")}."
             : $"{away} of {members.Count} nodes {(away == 1 ? "is" : "are")} down.";
-        string sentence = $"{nodes} {DescribeIncomplete(margin)}{DescribeImpaired(margin)}{Describe(health)}";
+        string sentence = $"{nodes} {DescribeIncomplete(members, moment)}{DescribeImpaired(margin)}{Describe(health)}";
         (Level level, string headline) = Judge(health, margin, moment);
         if (level != Level.Alarm && health.WritesAreSafe && moment.MissedChallenge is { } missed)
             return health with { Level = Level.Warning, Headline = "Storage is not proven", Sentence = $"{sentence} {missed}" };
+        if (level < Level.Warning && ListUnproven(members, moment) is [_, ..] unproven)
+        {
+            string subject = unproven is [var only] ? $"{only} failed its" : $"{unproven.Length} nodes failed their";
+            (level, headline) = (Level.Warning, $"{subject} storage proof");
+        }
+
         return health with { Level = level, Headline = headline, Sentence = sentence };
     }
 
@@ -117,15 +123,24 @@ public sealed record NetworkHealth(
     {
         NodeSign sign = moment.SignOf(member.Node) ?? new NodeSign(Answers: true);
         string name = moment.Ledger.NameOf(member.Node);
-        return new MemberState(name, member.Weight, sign.Answers) { Incomplete = sign.IncompleteShards, Problems = sign.Problems };
+        return new MemberState(name, member.Weight, sign.Answers) { Incomplete = sign.IncompleteShards, Problems = sign.Problems }
+            .After(moment.FindFailedProof(member.Node));
     }
 
-    private static string DescribeIncomplete(Margin margin) => margin.Members.Count(static member => member.Incomplete > 0) switch
-    {
-        0 => "",
-        1 => "1 node is missing data. ",
-        int nodes => $"{nodes} nodes are missing data. ",
-    };
+    private static string[] ListUnproven(IEnumerable<CommitteeMember> members, NetworkMoment moment) =>
+    [
+        .. from member in members
+           where moment.FindFailedProof(member.Node) is { IsRepaired: false }
+           select moment.Ledger.NameOf(member.Node),
+    ];
+
+    private static string DescribeIncomplete(IEnumerable<CommitteeMember> members, NetworkMoment moment) =>
+        members.Count(member => moment.SignOf(member.Node)?.IncompleteShards > 0) switch
+        {
+            0 => "",
+            1 => "1 node is missing data. ",
+            int nodes => $"{nodes} nodes are missing data. ",
+        };
 
     private static string DescribeImpaired(Margin margin) => string.Concat(
         from member in margin.Members

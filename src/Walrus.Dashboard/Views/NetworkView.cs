@@ -32,6 +32,9 @@ public sealed class NetworkView(NetworkMoment moment)
     /// <summary>The problems that need attention, worst first.</summary>
     public IReadOnlyList<Notice> Notices => _notices.Value;
 
+    /// <summary>The alerts, sorted by their causes.</summary>
+    internal Causes Causes => field ??= Causes.Of(this);
+
     /// <summary>The network's key statistics.</summary>
     public IReadOnlyList<Figure> Figures => _figures.Value;
 

@@ -105,6 +105,7 @@ public sealed record NodeView
                 null => (Level.Unknown, "checking"),
                 { Answers: false } => (Level.Warning, "down"),
                 { IsUp: false } => (Level.Warning, NodeHandicaps.Describe(sign.Problems)),
+                _ when moment.FindFailedProof(id) is { IsRepaired: false } => (Level.Warning, "failed proof"),
                 { Report.Backlog: > 0 } or { IncompleteShards: > 0 } => (Level.Notice, "repairing"),
                 _ => (Level.Good, "up"),
             };

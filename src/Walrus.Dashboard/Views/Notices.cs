@@ -62,11 +62,16 @@ public static class Notices
             yield return Warn($"found {entries} in its last scrub{repair}. Check its disk.");
         }
 
+        FailedProofBody? proof = moment.FindFailedProof(member.Node);
+        if (proof is { IsRepaired: true })
+            yield return new(Level.Notice, $"{name} failed its storage proof in epoch {proof.Epoch}, but has been repaired since.", link);
+        else if (proof is not null)
+            yield return Warn($"failed its storage proof in epoch {proof.Epoch}.");
         if (OfStanding(ledger, member.Node) is { } standing)
             yield return standing;
-        else if (ledger.Challenge.Failing.Contains(member.Node))
+        else if (ledger.Challenge.Failing.Contains(member.Node) && proof is not { IsRepaired: true })
             yield return OfLastFailure(moment, member);
-        if (LacksAnswers(ledger, member))
+        if (LacksAnswers(ledger, member) && proof is not { IsRepaired: true })
             yield return Warn($"has not answered this epoch's storage challenge. {DescribeLoss(moment)}");
 
         Notice Warn(string predicate) => new(Level.Warning, $"{name} {predicate}", link);
@@ -99,12 +104,15 @@ public static class Notices
         uint epoch = ledger.Status.Epoch.Value;
         string failed = $"{ledger.NameOf(member.Node)} failed the storage challenge of epoch {epoch - 1}";
         NodeProof? proof = ChallengeView.Of(moment, epoch)?.Nodes.FirstOrDefault(node => node.Node == member.Node);
-        if (proof is { IsFailing: false })
+        if (proof is { IsFailing: false } && moment.FindFailedProof(member.Node) is null)
             return new Notice(Level.Notice, $"{failed}, but has passed this epoch's so far.", LinkOf(member.Node));
         string threat = ledger.KeepsShards
             ? "its shards move if the others can take them safely"
             : $"it loses its shards when epoch {epoch + 2} begins";
-        return new Notice(Level.Warning, $"{failed}. If it fails this epoch's too, {threat}.", LinkOf(member.Node));
+        string text = moment.FindFailedProof(member.Node) is null
+            ? $"{failed}. If it fails this epoch's too, {threat}."
+            : $"If {ledger.NameOf(member.Node)} also fails in epoch {epoch}, {threat}.";
+        return new Notice(Level.Warning, text, LinkOf(member.Node));
     }
 
     private static string DescribeLoss(NetworkMoment moment) =>

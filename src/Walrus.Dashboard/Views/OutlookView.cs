@@ -34,7 +34,7 @@ internal static class OutlookView
 
     public static Level LevelOf(OutlookBody entry) => entry.Level switch
     {
-        OutlookBody.Ok => Level.Good,
+        OutlookBody.Ok => entry.LacksMargin() ? Level.Notice : Level.Good,
         OutlookBody.Notice => Level.Notice,
         OutlookBody.Warning => Level.Warning,
         OutlookBody.Critical => Level.Alarm,

@@ -18,8 +18,8 @@ public static class Words
     /// <summary>Formats a size, such as "512 B" or "1.5 GiB".</summary>
     public static string Bytes(ulong bytes) => HumanText.Size(bytes, smallestUnit: "B");
 
-    /// <summary>Formats an amount of FROST in WAL.</summary>
-    public static string Wal(ulong frost) => $"{WalNumber(frost)} WAL";
+    /// <summary>Formats an amount in the unit that the command line uses: FROST if it is tiny, and otherwise WAL.</summary>
+    public static string Wal(ulong frost) => frost is > 0 and < HumanText.WalThreshold ? HumanText.Wal(frost) : $"{WalNumber(frost)} WAL";
 
     /// <summary>Formats a price per MiB. Prices are so small that they are shown in FROST.</summary>
     internal static string Price(ulong frost) => HumanText.Frost(frost);
@@ -53,13 +53,7 @@ public static class Words
         time.TotalSeconds < 1 ? $"{Short(Math.Round(time.TotalMilliseconds, 1))} ms" : $"{Short(time.TotalSeconds)} s";
 
     /// <summary>Formats a list of names, such as "a", "a and b" or "a, b and 3 more".</summary>
-    public static string List(IReadOnlyList<string> names, int most = 3) => names.Count switch
-    {
-        0 => "",
-        1 => names[0],
-        _ when names.Count <= most => $"{string.Join(", ", names.Take(names.Count - 1))} and {names[^1]}",
-        _ => $"{string.Join(", ", names.Take(most - 1))} and {names.Count - most + 1} more",
-    };
+    public static string List(IReadOnlyList<string> names, int most = 3) => HumanText.Names(names, most);
 
     /// <summary>Formats numbers as ranges, such as "3, 5–9 and 12". Ranges beyond the limit are only counted.</summary>
     public static string Ranges(IEnumerable<int> numbers, int most = 12)

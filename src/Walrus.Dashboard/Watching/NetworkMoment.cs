@@ -67,8 +67,24 @@ public sealed record NetworkMoment
     /// <summary>The whole status, which only the server's owner may see.</summary>
     internal NetworkStatusBody? StatusForOwner { get; init; }
 
+    /// <summary>The cluster's incidents, ongoing ones first. They have no reasons, which only the server's owner may see.</summary>
+    internal IncidentBody[] Incidents { get; init; } = [];
+
+    /// <summary>The cluster's incidents with their reasons.</summary>
+    internal IncidentBody[] IncidentsForOwner { get; init; } = [];
+
+    /// <summary>The last epoch that has ended, or null if there is none or its events are not kept.</summary>
+    internal EpochReportBody? LastEpoch { get; init; }
+
     /// <summary>
-    /// Whether the server has both S3 and <c>--disks</c>. If so, the overview shows disks and buckets instead of the epoch.
+    /// Whether compact buckets get full blobs for now. While a disk is out of service, the status reports no room for compact blobs,
+    /// although uploads continue.
+    /// </summary>
+    internal bool IsCompactPaused =>
+        Problems.Contains("s3_compact_fallback") || (Layout.HasDiskOut && Room is { FullBytes.Value: > 0, CompactBytes.Value: 0 });
+
+    /// <summary>
+    /// Whether the server has both S3 and <c>--disks</c>. If so, the overview shows disks and buckets instead of figures.
     /// </summary>
     internal bool IsStorageServer { get; init; }
 
@@ -91,6 +107,14 @@ public sealed record NetworkMoment
 
     /// <summary>Whether this process serves user requests.</summary>
     internal bool HasTraffic => HasGateway || Trends.Any(static point => point.Counts.S3 > 0);
+
+    /// <summary>Returns a member's failed proof, or null if it has none.</summary>
+    internal FailedProofBody? FindFailedProof(ObjectId node) => Status?.Nodes.FirstOrDefault(known => known.Id == node)?.FailedProof;
+
+    /// <summary>Returns what to do about a member's failed proof, or null if it has none.</summary>
+    internal string? AdviseOnProof(ObjectId node) => Status?.Nodes.FirstOrDefault(known => known.Id == node) is { } found
+        ? found.FailedProof?.Advise(found.Name, isOwn: Status.ReportsFailedProof(found.Name))
+        : null;
 
     /// <summary>Whether a node runs with <c>--disks</c>.</summary>
     internal bool HasDisks(string node) => Status?.ListDisks().Any(entry => entry.Disk.Nodes.Contains(node)) ?? false;

@@ -6,6 +6,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.Health;
+using Walrus.Grains.History;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
@@ -43,6 +44,7 @@ public sealed partial class NetworkWatch(
     private ImmutableDictionary<ObjectId, NodeSign>? _signs;
     private long _asked;
     private EpochHistory _history = EpochHistory.Empty;
+    private EpochReportBody? _lastEpoch;
 
     /// <summary>Creates an instance that does not record trends.</summary>
     public NetworkWatch(
@@ -59,6 +61,8 @@ public sealed partial class NetworkWatch(
     internal AccountNames? Names { get; set; }
 
     internal StatusFeed? Status { get; set; }
+
+    internal EpochArchive? Epochs { get; set; }
 
     internal bool HasS3 { get; set; }
 
@@ -164,14 +168,7 @@ public sealed partial class NetworkWatch(
 
     private async Task<NetworkMoment> TakeAsync(TrafficMeter traffic)
     {
-        long position = replica.Position;
-        if (_ledger is null || position != _position)
-        {
-            _ledger = replica.Read(LedgerFacts.Of);
-            _position = position;
-            _history = await historian.FollowAsync(_history, _ending.Token);
-        }
-
+        LedgerFacts ledger = await FollowLedgerAsync();
         await TakeSignsAsync();
         SurveyResult? survey = Status is null ? null : await Status.ReadAsync();
         NetworkStatusBody? status = survey?.Status.WithoutReasons();
@@ -180,14 +177,14 @@ public sealed partial class NetworkWatch(
         return new NetworkMoment
         {
             Now = clock.GetUtcNow(),
-            Ledger = _ledger,
+            Ledger = ledger,
             Nodes = _signs,
             Traffic = traffic.Read(),
             HasGateway = traffic.HasGateway,
             Trends = trends?.Points ?? [],
             Recent = trends?.Recent ?? [],
             UserBytes = replica.Read(static machine => machine.CertifiedBytes),
-            AccountNames = Names?.Read(_ledger.Genesis, processes) ?? ImmutableDictionary<Address, string>.Empty,
+            AccountNames = Names?.Read(ledger.Genesis, processes) ?? ImmutableDictionary<Address, string>.Empty,
             ReusableBytes = replica.Read(machine => machine.CountReusableBytes(Names?.S3Account)),
             Outlook = Status is null ? [] : status?.Outlook,
             Problems = [.. from process in processes from problem in process.Problems select problem.Name],
@@ -196,6 +193,9 @@ public sealed partial class NetworkWatch(
             Layout = survey?.Margin.Layout ?? DiskLayout.Unknown,
             Status = status,
             StatusForOwner = survey?.Status,
+            Incidents = survey?.Incidents.WithoutReasons() ?? [],
+            IncidentsForOwner = survey?.Incidents ?? [],
+            LastEpoch = _lastEpoch,
             IsStorageServer = HasS3 && HasDisks,
             History = _history,
             Trouble = replica.Trouble,
@@ -203,6 +203,22 @@ public sealed partial class NetworkWatch(
             MissedChallenge = Board?.FindReason("challenge_missed"),
             Consensus = Consensus?.Describe(),
         };
+    }
+
+    private async Task<LedgerFacts> FollowLedgerAsync()
+    {
+        long position = replica.Position;
+        if (_ledger is not null && position == _position)
+            return _ledger;
+        uint? before = _ledger?.Status.Epoch.Value;
+        (_ledger, _position) = (replica.Read(LedgerFacts.Of), position);
+        _history = await historian.FollowAsync(_history, _ending.Token);
+
+        // The events of an epoch's last block may reach the event log only after the first attempt.
+        uint now = _ledger.Status.Epoch.Value;
+        if (Epochs is not null && (now != before || (_lastEpoch?.Epoch != now - 1 && _history.Find(now - 1) is not null)))
+            _lastEpoch = await Epochs.FindAsync(now - 1, _ending.Token);
+        return _ledger;
     }
 
     /// <summary>

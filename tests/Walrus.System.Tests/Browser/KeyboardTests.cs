@@ -20,6 +20,18 @@ public sealed class KeyboardTests(Browser browser, Network network)
     }
 
     [Fact]
+    public async Task The_arrow_keys_move_through_the_grid_of_epochs()
+    {
+        await using Window window = await browser.OpenAsync(network.Dashboard);
+        await window.GoAsync("/epochs");
+        await Expect(window.Page.Locator("h1")).ToBeFocusedAsync();
+        await window.Page.Locator(".grid thead a").Last.PressAsync("ArrowDown");
+        await Expect(window.Page.Locator(".grid tbody tr").First.Locator(".cell").Last).ToBeFocusedAsync();
+        await window.Page.Keyboard.PressAsync("Enter");
+        await Expect(window.Page.Locator(".title p")).ToHaveTextAsync("This is the current epoch.");
+    }
+
+    [Fact]
     public async Task The_theme_can_be_switched_and_is_remembered()
     {
         await using Window window = await browser.OpenAsync(network.Dashboard);

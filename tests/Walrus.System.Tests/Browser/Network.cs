@@ -92,6 +92,16 @@ public sealed class Network : IAsyncLifetime
                 await network.StartNodeAsync(node);
                 await network.InjectAsync(node, "none");
             }
+
+            // A failed proof shows on the pages until its node passes a later challenge.
+            for (int epochs = 0; epochs < 3 && await HasFailedProofAsync(); epochs++)
+                await network.AdvanceEpochAsync();
+        }
+
+        private async Task<bool> HasFailedProofAsync()
+        {
+            string status = await network.Gateway.GetStringAsync(new Uri("/v1/network/status", UriKind.Relative));
+            return status.Contains("failedProof", StringComparison.Ordinal);
         }
     }
 }

@@ -43,6 +43,7 @@ public sealed class OverviewTests(Browser browser, Network network)
         await using Window window = await browser.OpenAsync(network.Dashboard, width: 390, height: 844);
         await window.GoAsync("/");
         IPage page = window.Page;
+        await Expect(page.Locator(".epoch")).ToBeInViewportAsync(new() { Ratio = 1 });
         await Expect(page.Locator(".attention")).ToBeInViewportAsync();
         Assert.Empty(await window.FindBarriersAsync());
         Assert.Equal(0, await window.OverflowAsync());

@@ -59,6 +59,39 @@ public sealed class SignInTests(Browser browser) : IDisposable
     }
 
     [Fact]
+    public async Task The_root_key_opens_the_dashboard_and_the_buckets_and_one_button_signs_out_of_both()
+    {
+        await using ServerProcessHandle server = await StartAsync("--dashboard-sign-in", "true");
+        Dictionary<string, string> key = File.ReadLines(Path.Combine(_data.Path, "s3.env"))
+            .Select(static line => line.Split('=', 2)).ToDictionary(static pair => pair[0], static pair => pair[1]);
+        await using Window window = await browser.OpenAsync(new Uri($"http://127.0.0.1:{_port}/"));
+        IPage page = window.Page;
+
+        await page.GotoAsync("buckets");
+        await SignInAsync("wrong");
+        await Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("This is not the server's root key.");
+        await SignInAsync(key["AWS_SECRET_ACCESS_KEY"]);
+        await Expect(page.GetByLabel("New bucket")).ToBeVisibleAsync();
+        string session = await page.EvaluateAsync<string>("localStorage.getItem('walrus-s3-session')");
+        await Button(page, "Sign out").ClickAsync();
+        await Expect(page.GetByLabel("Token")).ToBeVisibleAsync();
+
+        // The login link opens no bucket, even with the token of the ended S3 session.
+        await page.GotoAsync(server.Output.Single(static line => line.StartsWith("sign-in ", StringComparison.Ordinal)).Split(' ')[^1]);
+        await page.WaitForSelectorAsync(Window.Live);
+        await page.EvaluateAsync("token => localStorage.setItem('walrus-s3-session', token)", session);
+        await window.GoAsync("buckets");
+        await Expect(page.Locator("main")).ToContainTextAsync("Sign in with an S3 key");
+
+        async Task SignInAsync(string secret)
+        {
+            await page.GetByLabel("Access key").FillAsync(key["AWS_ACCESS_KEY_ID"]);
+            await page.GetByLabel("Secret key").FillAsync(secret);
+            await Button(page, "Sign in with the root key").ClickAsync();
+        }
+    }
+
+    [Fact]
     [Suite(Suite.Dashboard)]
     [Needs(Tool.OpenIdProvider)]
     public async Task OpenID_sign_in_admits_only_users_with_the_required_claim()

@@ -16,10 +16,11 @@ public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task Amounts_in_the_same_row_use_the_same_unit()
+    public async Task Tiny_amounts_are_shown_in_FROST()
     {
         IRenderedComponent<Economy> page = await ShowAsync<Economy>();
-        Assert.Equal(Enumerable.Repeat(" WAL", 5), page.FindAll(".figures b small").Select(static unit => unit.TextContent));
+        Assert.Contains(" FROST", page.FindAll(".figures b small").Select(static unit => unit.TextContent));
+        Assert.DoesNotContain("0.000", page.Find(".figures").TextContent, StringComparison.Ordinal);
         Assert.Equal(
             ["Storage (FROST)", "Write (FROST)", "Read (FROST)"],
             page.FindAll("[aria-labelledby=prices] thead th").Skip(2).Take(3).Select(static heading => heading.TextContent));

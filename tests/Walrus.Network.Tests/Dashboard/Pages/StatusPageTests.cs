@@ -15,7 +15,7 @@ public sealed class StatusPageTests(LiveNetwork live) : PageContext(live)
         Assert.Equal("1.3", page.Find("[data-label=Release]").TextContent);
         Assert.Matches(@"node, gateway[\s\S]*gateway .* WAL", page.Find("[aria-labelledby=processes] tbody tr").TextContent);
         Assert.Contains("outlook", page.FindAll("[aria-labelledby=jobs] tbody th").Select(static name => name.TextContent));
-        Assert.Contains("survive", page.Find("header").TextContent, StringComparison.Ordinal);
+        Assert.Contains("survive", page.Find("header .margin").TextContent, StringComparison.Ordinal);
         Assert.Matches(@"Stored: .*\s+On disk: .* on 10 nodes\.\s+There is room for about \d", page.Find("header").TextContent);
     }
 

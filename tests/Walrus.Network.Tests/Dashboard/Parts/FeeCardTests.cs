@@ -29,7 +29,7 @@ public sealed class FeeCardTests : BunitContext
 
         string[] facts = [.. Show().FindAll("dd").Select(static fact => fact.TextContent)];
 
-        Assert.Equal(["about 0.000000176 WAL", "40,000 FROST", "40,000 FROST", "49% full", "49% left", "100% left"], facts);
+        Assert.Equal(["about 176 FROST", "40,000 FROST", "40,000 FROST", "49% full", "49% left", "100% left"], facts);
         Assert.Contains(("Default maximum fee", "10 WAL"), Rules.Of(LedgerFacts.Of(_ledger.Machine)));
     }
 

@@ -14,11 +14,12 @@ public sealed class WordsTests
 
     [Theory]
     [InlineData(0UL, "0 WAL")]
-    [InlineData(1UL, "0.000000001 WAL")]
-    [InlineData(1_000_000UL, "0.001 WAL")]
+    [InlineData(1UL, "1 FROST")]
+    [InlineData(9_999_999UL, "9,999,999 FROST")]
+    [InlineData(10_000_000UL, "0.01 WAL")]
     [InlineData(1_500_000_000UL, "1.5 WAL")]
     [InlineData(5_000_000_000_000_000_000UL, "5,000,000,000 WAL")]
-    public void Even_tiny_amounts_are_formatted_in_WAL(ulong frost, string text) => Assert.Equal(text, Words.Wal(frost));
+    public void Amounts_have_the_unit_that_the_command_uses(ulong frost, string text) => Assert.Equal(text, Words.Wal(frost));
 
     [Theory]
     [InlineData(-5, "0 s")]

@@ -63,6 +63,7 @@ public sealed class OverviewTests : BunitContext
     {
         WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(1) });
         Services.AddParts(network.Services(0), new DashboardOptions(GatewayPort: null));
+        this.AddAuthorization();
         return network;
     }
 

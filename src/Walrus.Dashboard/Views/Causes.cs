@@ -1,0 +1,73 @@
+using Walrus.Client.Json;
+using Walrus.Dashboard.Watching;
+
+namespace Walrus.Dashboard.Views;
+
+/// <summary>A failed disk or node, with everything that follows from it.</summary>
+internal sealed record Cause(Level Level, string Headline, string[] Consequences, string Remedy)
+{
+    /// <summary>The disk's position in the status, where a viewer who may see more finds its folder. Null for a node.</summary>
+    public int? Disk { get; init; }
+
+    public string? Link { get; init; }
+
+    public string? Details { get; init; }
+}
+
+/// <summary>Sorts the overview's alerts by cause, so that one failure raises one alert.</summary>
+/// <param name="Notices">The notices that no cause explains.</param>
+/// <param name="Outlook">The outlook's alerts that no cause explains.</param>
+internal sealed record Causes(Cause[] All, Notice[] Notices, OutlookBody[] Outlook)
+{
+    // Further nodes get a line each, so that a large outage does not fill the page.
+    private const int MaxNodes = 3;
+
+    private static readonly string[] OfDisks = ["s3_compact_fallback", "node_idle"];
+
+    public static Causes Of(NetworkView view)
+    {
+        List<Notice> left = [.. view.Notices];
+        List<Cause> causes = [];
+        foreach ((int index, (string trouble, DiskBody disk)) in view.Moment.TroubledDisks.Index())
+        {
+            left.RemoveAll(notice => notice.Text == $"{trouble}.");
+            string[] effects = [.. view.Nodes.Where(node => disk.Nodes.Contains(node.Name)).SelectMany(node => Take(left, node))];
+            string[] general = [.. OfDisks.Select(static name => ProblemWords.Find(name)!).Where(words => Remove(left, words))];
+            causes.Add(new Cause(Views.Notices.LevelOf(disk), trouble, [.. effects, .. general], disk.DescribeRemedy()) { Disk = index });
+        }
+
+        causes.AddRange(view.Nodes.Select(node => OfNode(view.Moment, node, left)).OfType<Cause>().Take(MaxNodes));
+        OutlookBody[] outlook = OutlookView.ListAlerts(view.Moment);
+        return new Causes([.. causes], [.. left], causes is [] ? outlook : Array.FindAll(outlook, static entry => !IsExplained(entry)));
+    }
+
+    // The page's headline already says that redundancy is low.
+    private static bool IsExplained(OutlookBody entry) => entry is { Kind: OutlookBody.Redundancy, Level: not OutlookBody.Critical };
+
+    private static Cause? OfNode(NetworkMoment moment, NodeView node, List<Notice> left)
+    {
+        FailedProofBody? proof = moment.FindFailedProof(node.Id) is { IsRepaired: false } failed ? failed : null;
+        string? remedy = node is { Shards: > 0, Sign.Answers: false } ? node.Advice ?? "Start it. Its log says why it has stopped."
+            : proof is not null ? moment.AdviseOnProof(node.Id)
+            : node.Standing is { IsAtFault: true } ? node.Advice
+            : null;
+        return remedy is not null && Take(left, node) is [var first, .. var others]
+            ? new Cause(Level.Warning, first.TrimEnd('.'), others, remedy)
+            {
+                Link = Views.Notices.LinkOf(node.Id),
+                Details = node.Sign is { Answers: true } ? proof?.DescribeCause() : null,
+            }
+            : null;
+    }
+
+    /// <summary>Removes the notices about a node, and returns their texts.</summary>
+    private static string[] Take(List<Notice> notices, NodeView node)
+    {
+        List<Notice> own = notices.FindAll(notice => notice.Link == Views.Notices.LinkOf(node.Id));
+        notices.RemoveAll(own.Contains);
+        return [.. own.Select(static notice => notice.Text)];
+    }
+
+    private static bool Remove(List<Notice> notices, string start) =>
+        notices.RemoveAll(notice => notice.Text.StartsWith(start, StringComparison.Ordinal)) > 0;
+}
