@@ -21,6 +21,9 @@ public static class Words
     /// <summary>Formats an amount in the unit that the command line uses: FROST if it is tiny, and otherwise WAL.</summary>
     public static string Wal(ulong frost) => frost is > 0 and < HumanText.WalThreshold ? HumanText.Wal(frost) : $"{WalNumber(frost)} WAL";
 
+    /// <summary>Formats an amount in a column of amounts, where a zero with a unit would stand out.</summary>
+    internal static string WalOrNone(ulong frost) => frost == 0 ? "none" : Wal(frost);
+
     /// <summary>Formats a price per MiB. Prices are so small that they are shown in FROST.</summary>
     internal static string Price(ulong frost) => HumanText.Frost(frost);
 
