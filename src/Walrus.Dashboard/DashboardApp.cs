@@ -102,7 +102,7 @@ public static class DashboardApp
         EpochHistorian historian = ActivatorUtilities.CreateInstance<EpochHistorian>(process);
         NetworkWatch watch = ActivatorUtilities.CreateInstance<NetworkWatch>(process, CreateProbe(process), historian, trends);
         watch.Board = process.GetService<HealthRegistry>();
-        watch.Epochs = process.GetRequiredService<EpochArchive>();
+        watch.Epochs = historian.Epochs = process.GetRequiredService<EpochArchive>();
         watch.Consensus = process.GetService<ConsensusMonitor>();
         // Only a silo can query other processes.
         NetworkSurvey? survey = process.GetService<ISiloStatusOracle>() is null ? null : process.GetRequiredService<NetworkSurvey>();

@@ -1,3 +1,4 @@
+using Walrus.Grains.History;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Events;
@@ -17,6 +18,9 @@ public sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history,
     private ulong _next;
     private bool _isWhole = true;
 
+    /// <summary>Finds where the oldest epoch of the history begins, so that the first call reads no earlier ones.</summary>
+    internal EpochArchive? Epochs { get; set; }
+
     /// <summary>Reads new events and returns the updated history.</summary>
     /// <param name="known">The previous result, which is returned again if there are no new events.</param>
     /// <param name="cancellation">Cancels the operation between two pages of events.</param>
@@ -27,6 +31,8 @@ public sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history,
         if (_next == end)
             return known;
         ulong first = Math.Max(history.First, end > EventsBack ? end - EventsBack : 0);
+        if (_next == 0)
+            first = Math.Max(first, await FindOldestAsync(cancellation));
         if (first > _next)
         {
             _writer.PassOver();
@@ -44,6 +50,14 @@ public sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history,
         }
 
         return _writer.ToHistory(_isWhole);
+    }
+
+    private async Task<ulong> FindOldestAsync(CancellationToken cancellationToken)
+    {
+        uint now = replica.Read(static machine => machine.Epoch.Value);
+        return Epochs is not null && now > HistoryWriter.EpochsKept
+            ? (await Epochs.FindEndAsync(now - HistoryWriter.EpochsKept - 1, cancellationToken))?.Events[0].Position ?? 0
+            : 0;
     }
 
     private async Task<DateTimeOffset?> FindTimeAsync(ulong height, CancellationToken cancellationToken)

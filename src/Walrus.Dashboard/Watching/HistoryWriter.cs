@@ -7,7 +7,7 @@ namespace Walrus.Dashboard.Watching;
 /// <summary>Builds the dashboard's history from the ledger's events, in order. It does not use files or a clock.</summary>
 internal sealed class HistoryWriter
 {
-    private const int EpochsKept = 50;
+    public const int EpochsKept = 50;
 
     private readonly List<PastEpoch> _epochs = [];
     private readonly List<ChallengeStory> _challenges = [];

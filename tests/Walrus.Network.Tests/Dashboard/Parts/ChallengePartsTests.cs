@@ -20,7 +20,7 @@ public sealed class ChallengePartsTests : BunitContext
         _bench.Ok(Node(0), _bench.Nonce(Node(0), 0));
         IRenderedComponent<RoundCard> running = Show();
         Assert.Equal("Running", running.Find(".badge").TextContent);
-        Assert.Equal(["Reads pause", "Nonces"], running.FindAll(".done b").Select(static step => step.TextContent));
+        Assert.Equal(["Start", "Nonces"], running.FindAll(".done b").Select(static step => step.TextContent));
 
         _bench.Hold(1);
         IRenderedComponent<RoundCard> held = Show(round: 1);

@@ -89,6 +89,7 @@ public sealed class ProofHistoryTests : BunitContext
         Assert.Equal((page[0].EndMs, null), await unmarked.FindAsync(40, Test) is { } found ? (found.EndMs, found.StoredBytes) : default);
 
         NetworkView view = await LookAsync(static view => view.Clock.Epoch == 56);
+        Assert.Equal((50, false), (view.Moment.History.Epochs.Length, view.Moment.History.Trail.IsWhole));
         Assert.Null(view.Moment.History.Find(2));
         IRenderedComponent<EpochPage> old = Render<EpochPage>(page => page.AddCascadingValue(view).Add(static it => it.Number, 2));
         Assert.Contains("All 4 nodes passed.", (await old.WaitForElementAsync(".story")).TextContent, StringComparison.Ordinal);
