@@ -26,8 +26,11 @@ public static class WalrusServiceCollectionExtensions
     {
         WalrusClient.RequireGateway(gateway);
         string name = serviceKey is null ? ClientName : $"{ClientName}_{serviceKey}";
-        services.AddKeyedSingleton(
-            serviceKey, (provider, _) => new WalrusClient(provider.GetRequiredService<IHttpClientFactory>().CreateClient(name), options));
+        // Walrus.Testing recognizes these registrations by their factory, which the container would wrap if it were given a null key.
+        if (serviceKey is null)
+            services.AddSingleton(Create);
+        else
+            services.AddKeyedSingleton(serviceKey, (provider, _) => Create(provider));
         return services.AddHttpClient(name, http => (http.BaseAddress, http.Timeout) = (gateway, Timeout.InfiniteTimeSpan))
             .ConfigurePrimaryHttpMessageHandler(WalrusClient.CreateSockets)
             .AddHttpMessageHandler(static () => new ProxyBlame())
@@ -39,5 +42,8 @@ public static class WalrusServiceCollectionExtensions
                     handlers.Where(static handler => handler.GetType().Name == "ResilienceHandler").ToArray())
                     handlers.Remove(handler);
             });
+
+        WalrusClient Create(IServiceProvider provider) =>
+            new(provider.GetRequiredService<IHttpClientFactory>().CreateClient(name), options);
     }
 }

@@ -40,11 +40,13 @@ public static class WalrusS3Extensions
 
     private static IServiceCollection ReplaceClients(IServiceCollection services, WalrusNetwork network)
     {
-        ServiceDescriptor[] registered = [.. services.Where(static service => service.ServiceType == typeof(IAmazonS3))];
+        Type[] types = [typeof(IAmazonS3), typeof(AmazonS3Client)];
+        ServiceDescriptor[] registered = [.. services.Where(service => types.Contains(service.ServiceType))];
         foreach (ServiceDescriptor service in registered)
             services.Remove(service);
-        foreach (object? key in registered.Select(static service => service.ServiceKey).Append(null).Distinct())
-            services.AddKeyedSingleton(key, (_, _) => network.S3.CreateClient());
+        IEnumerable<(Type, object?)> replaced = registered.Select(static service => (service.ServiceType, service.ServiceKey));
+        foreach ((Type type, object? key) in replaced.Append((typeof(IAmazonS3), null)).Distinct())
+            services.AddKeyedSingleton(type, key, (_, _) => network.S3.CreateClient());
         return services;
     }
 

@@ -28,7 +28,17 @@ internal sealed class TestLog(Action<string>? write)
     public void Write(string entry)
     {
         lock (_lock)
-            _write?.Invoke(entry);
+        {
+            try
+            {
+                _write?.Invoke(entry);
+            }
+            // A shared network outlives the test whose output it was given, and must keep working.
+            catch (Exception exception)
+            {
+                Console.Error.WriteLine($"{entry}{Environment.NewLine}The option Log did not take this entry: {exception.Message}");
+            }
+        }
     }
 
     private sealed class Provider(TestLog log, int silo) : ILoggerProvider

@@ -9,10 +9,10 @@ public sealed class WalrusChallenge
 {
     private const int EventsPerRead = 1000;
 
-    private readonly EpochRewardsPaid _paid;
+    private readonly Dictionary<string, ulong> _rewards;
 
-    private WalrusChallenge(IReadOnlyList<WalrusTestNode> passed, IReadOnlyList<WalrusTestNode> failed, EpochRewardsPaid paid) =>
-        (Passed, Failed, _paid) = (passed, failed, paid);
+    private WalrusChallenge(WalrusTestNode[] passed, WalrusTestNode[] failed, Dictionary<string, ulong> rewards) =>
+        (Passed, Failed, _rewards) = (passed, failed, rewards);
 
     /// <summary>The members of the committee that proved all their shards.</summary>
     public IReadOnlyList<WalrusTestNode> Passed { get; }
@@ -24,8 +24,7 @@ public sealed class WalrusChallenge
     public ulong RewardOf(WalrusTestNode node)
     {
         ArgumentNullException.ThrowIfNull(node);
-        ObjectId id = node.Id;
-        return _paid.Rewards.FirstOrDefault(reward => reward.Node == id).Amount;
+        return _rewards.GetValueOrDefault(node.Name);
     }
 
     /// <summary>Reads the results from the ledger's events.</summary>
@@ -51,7 +50,9 @@ public sealed class WalrusChallenge
 
         ILookup<bool, string> names = network.Ledger.Read(
             machine => settled.Members.ToLookup(static member => member.Unproven.IsEmpty, member => machine.FindNode(member.Node)!.Name));
-        return new WalrusChallenge(NodesNamed(names[true]), NodesNamed(names[false]), paid);
+        Dictionary<string, ulong> rewards = network.Ledger.Read(
+            machine => paid.Rewards.ToDictionary(reward => machine.FindNode(reward.Node)!.Name, static reward => reward.Amount));
+        return new WalrusChallenge(NodesNamed(names[true]), NodesNamed(names[false]), rewards);
 
         WalrusTestNode[] NodesNamed(IEnumerable<string> chosen) => [.. network.Nodes.IntersectBy(chosen, static node => node.Name)];
     }

@@ -66,7 +66,8 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
 
     private WalrusNetwork(WalrusNetworkOptions options)
     {
-        _options = options;
+        // The default start time may be the present, and all silos need the same one.
+        _options = options with { StartTime = options.StartTime };
         _log = new TestLog(options.Log);
         _transport = options.Transport ?? new MemoryTransport();
         _keys = new KeyRing(folder: null, options.Seed);

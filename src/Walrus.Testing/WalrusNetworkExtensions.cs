@@ -14,12 +14,19 @@ public static class WalrusNetworkExtensions
 
     /// <summary>
     /// Connects the clients of <c>AddWalrusClient</c> and <c>AddKeyedWalrusClient</c> to the network. They keep their options, such as
-    /// an account or encryption. If no client without a key is registered yet, this adds one.
+    /// an account or encryption. Clients that were registered in another way are replaced, because they would reach their own server. If
+    /// no client without a key is registered yet, this adds one.
     /// </summary>
     public static IServiceCollection UseWalrusNetwork(this IServiceCollection services, WalrusNetwork network)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(network);
+        foreach (ServiceDescriptor service in services.Where(IsClientOfApplication).ToArray())
+        {
+            services.Remove(service);
+            services.AddKeyedSingleton(service.ServiceKey, (_, _) => network.CreateClient(new WalrusClientOptions()));
+        }
+
         if (!services.Any(static service => service.ServiceType == typeof(WalrusClient) && service.ServiceKey is null))
             services.AddWalrusClient(new Uri(Endpoint));
         return services.AddSingleton<IPostConfigureOptions<HttpClientFactoryOptions>>(new GatewayClients(network));
@@ -50,6 +57,13 @@ public static class WalrusNetworkExtensions
         }
 
         return web.ConfigureServices(services => services.UseWalrusNetwork(network));
+    }
+
+    /// <summary>Returns whether a service is a client that the application creates itself, instead of <c>AddWalrusClient</c>.</summary>
+    private static bool IsClientOfApplication(ServiceDescriptor service)
+    {
+        Delegate? factory = service.IsKeyedService ? service.KeyedImplementationFactory : service.ImplementationFactory;
+        return service.ServiceType == typeof(WalrusClient) && factory?.Method.DeclaringType?.Assembly != typeof(WalrusClient).Assembly;
     }
 
     private sealed class GatewayClients(WalrusNetwork network) : IPostConfigureOptions<HttpClientFactoryOptions>

@@ -13,19 +13,17 @@ public sealed record WalrusNetworkOptions
 {
     private static readonly DateTimeOffset FixedStart = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private readonly DateTimeOffset? _startTime, _present;
+    private readonly DateTimeOffset? _startTime;
     private readonly TimeSpan? _epoch;
+
+    private static DateTimeOffset Present => DateTimeOffset.FromUnixTimeSeconds(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
 
     /// <summary>
     /// Whether the network behaves like a new production server: it starts at the present time, and has daily epochs and production's
     /// ledger rules. Its clock then also drives S3's dates, lifecycle rules, locks and keys. Signatures and presigned links follow the
     /// machine's clock. <see cref="StartTime"/> and <see cref="Epoch"/> still apply if they are set.
     /// </summary>
-    public bool LikeProduction
-    {
-        get => _present is not null;
-        init => _present = value ? DateTimeOffset.FromUnixTimeSeconds(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds()) : null;
-    }
+    public bool LikeProduction { get; init; }
 
     /// <summary>
     /// Receives the network's log entries until it is disposed, for example <c>output.WriteLine</c>. Calls never overlap.
@@ -90,7 +88,7 @@ public sealed record WalrusNetworkOptions
     /// </summary>
     public DateTimeOffset StartTime
     {
-        get => _startTime ?? _present ?? FixedStart;
+        get => _startTime ?? (LikeProduction ? Present : FixedStart);
         init => _startTime = value;
     }
 

@@ -55,7 +55,15 @@ internal sealed partial class MaintenanceDriver(
 
     public bool IsOutage(Exception failure) => failure is S3Exception;
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (clock.IsCalendar)
+            services.GetService<ClockDriver>()?.StopsAtMidnight = HasLifecycleWorkAsync;
+        return Task.CompletedTask;
+
+        async Task<bool> HasLifecycleWorkAsync() =>
+            IsInUse && (await services.GetRequiredService<CatalogDatabase>().QueryAsync(BucketTable.ListWalkedBucketsAsync)).Count > 0;
+    }
 
     /// <summary>
     /// Checks the database, so that /health reports a lost database before the process is ready. The check reports its own failures, and an

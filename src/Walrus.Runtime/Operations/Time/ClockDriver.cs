@@ -35,6 +35,12 @@ public sealed class ClockDriver(
     /// </summary>
     internal TranscriptKeeper? Transcripts { get; set; }
 
+    /// <summary>
+    /// Returns whether the clock must also stop at each midnight. Lifecycle rules fall due then, and one rule's result can start the days
+    /// of another.
+    /// </summary>
+    internal Func<Task<bool>>? StopsAtMidnight { get; set; }
+
     /// <summary>Returns the current time and epoch.</summary>
     public ClockReading Read() => new(clock.GetUtcNow(), replica.Read(static machine => machine.Epoch));
 
@@ -107,6 +113,10 @@ public sealed class ClockDriver(
         // Voting cannot end while blocks are removing expired blobs.
         for (Task moved = replica.NextMove(); replica.Read(static machine => machine.IsExpiring); moved = replica.NextMove())
             await moved.WaitAsync(StageTimeout, clock.Underlying, cancellationToken);
+
+        DateTimeOffset midnight = new(clock.GetUtcNow().UtcDateTime.Date.AddDays(1), TimeSpan.Zero);
+        if (midnight < target && StopsAtMidnight is not null && await StopsAtMidnight())
+            target = midnight;
 
         Stage stage = Inspect();
         DateTimeOffset next = stage.Deadline is { } due && due < target ? due : target;

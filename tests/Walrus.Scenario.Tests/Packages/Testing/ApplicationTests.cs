@@ -56,6 +56,18 @@ public sealed class ApplicationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Clients_that_the_application_creates_itself_are_replaced()
+    {
+        await using ServiceProvider application = new ServiceCollection()
+            .AddSingleton<WalrusClient>(static _ => throw new InvalidOperationException("This client would reach production."))
+            .AddSingleton<AmazonS3Client>(static _ => throw new InvalidOperationException("This client would reach AWS."))
+            .UseWalrusS3(_network).BuildServiceProvider();
+
+        await application.GetRequiredService<AmazonS3Client>().PutBucketAsync("notes");
+        await _network.AssertAvailableAsync((await application.GetRequiredService<WalrusClient>().StoreAsync(Content)).BlobId);
+    }
+
+    [Fact]
     public async Task A_web_application_gets_its_connection_strings_and_clients()
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());

@@ -10,6 +10,19 @@ namespace Walrus.Packages.Tests;
 /// <summary>Tests what a test can learn about its network.</summary>
 public sealed class NetworkInsightTests
 {
+    [Fact]
+    public async Task A_log_that_throws_and_a_node_that_is_not_registered_break_nothing()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(
+            new() { Nodes = 4, Newcomers = 1, LikeProduction = true, Log = static _ => throw new InvalidOperationException("No test.") });
+        await network.Walrus.StoreAsync(Bytes.Random(seed: 1, 100));
+        await network.Clock.AdvanceEpochsAsync(1);
+
+        await network.Nodes[0].StopAsync();
+
+        Assert.Equal(0ul, (await network.GetChallengeAsync()).RewardOf(network.Nodes[4]));
+    }
+
     [Theory]
     [InlineData(EncodingType.RS2)]
     [InlineData(EncodingType.Compact)]

@@ -41,6 +41,33 @@ public sealed class OneClockTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task One_long_advance_applies_each_lifecycle_rule_on_its_day()
+    {
+        await StartAsync(Daily with { Nodes = 4, Epoch = TimeSpan.FromDays(90) });
+        LifecycleRule rule = new() { Status = "Enabled", Filter = new(), Expiration = new() { Days = 3 } };
+        rule.NoncurrentVersionExpiration = new() { NoncurrentDays = 2 };
+        await _s3.PutLifecycleConfigurationAsync(Bucket, new() { Rules = [rule] });
+        await PutAsync();
+
+        await _network.Clock.AdvanceAsync(TimeSpan.FromDays(8));
+
+        Assert.DoesNotContain((await _s3.ListVersionsAsync(Bucket)).Versions ?? [], static version => version.IsDeleteMarker != true);
+    }
+
+    [Fact]
+    public async Task The_clock_starts_when_the_network_does_however_old_its_options_are()
+    {
+        WalrusNetworkOptions options = Daily with { Nodes = 4 };
+        DateTimeOffset made = options.StartTime;
+        await Until("the next second has begun", () => TimeProvider.System.GetUtcNow() >= made.AddSeconds(1));
+
+        await StartAsync(options);
+
+        Assert.True(Now > made);
+        Assert.Equal(new WalrusNetworkOptions { LikeProduction = true }, Daily);
+    }
+
+    [Fact]
     public async Task A_lock_refuses_a_deletion_and_allows_it_a_year_later()
     {
         await StartAsync(Daily with { Epoch = TimeSpan.FromDays(14) });
