@@ -44,6 +44,13 @@ public sealed class RunningNetworkTests : IDisposable
         await application.CommandAsync("storage", "stop-node");
         await application.UntilAsync("storage", HealthStatus.Unhealthy, "node-0, node-1, node-2: down.");
         await application.UntilAsync("photos", HealthStatus.Unhealthy, "nothing can be stored");
+
+        // The bucket is not healthy again before the new process serves it.
+        await application.CommandAsync("storage", KnownResourceCommands.RestartCommand);
+        await application.UntilAsync("photos", HealthStatus.Healthy);
+        await application.CommandAsync("storage", KnownResourceCommands.RestartCommand);
+        await application.UntilAsync("photos", HealthStatus.Healthy);
+        await application.PutAsync(photos.Resource, "second", [2]);
         await application.StopAllAsync();
 
         async Task<bool> AdmitsAsync(string origin)

@@ -34,7 +34,7 @@ public static partial class WalrusBuilderExtensions
         builder.Resource.Buckets.Add(bucket.Resource);
         if (builder.Resource.Existing is not null)
             bucket.Resource.Existing = PublishedNetwork.AsConnectionString(builder.ApplicationBuilder, bucket.Resource);
-        HealthMonitor.Attach(bucket, new BucketHealth(bucket.Resource).CheckAsync);
+        BucketHealth.Monitor(bucket, builder);
         return bucket.WithIconName("Folder").OnInitializeResource(FollowNetworkAsync);
     }
 

@@ -5,7 +5,7 @@ using Walrus.Ledger.Networks;
 namespace Aspire.Hosting;
 
 /// <summary>The folder that the processes of a cluster share on this machine. Without a data folder, it lasts for one run.</summary>
-internal sealed class ClusterFolder(WalrusResource network) : IDisposable
+internal sealed class ClusterFolder(WalrusResource network)
 {
     private readonly string _temporary = System.IO.Path.Combine(
         System.IO.Path.GetTempPath(), $"walrus-cluster-{System.IO.Path.GetRandomFileName()}");
@@ -18,11 +18,14 @@ internal sealed class ClusterFolder(WalrusResource network) : IDisposable
     public static bool HoldsCluster(string folder) =>
         File.Exists(System.IO.Path.Combine(folder, "genesis.bin")) && Directory.Exists(System.IO.Path.Combine(folder, "node-0"));
 
+    public static bool IsContainerWithoutVolume(IResource server) =>
+        server.IsContainer() && !server.Annotations.OfType<ContainerMountAnnotation>().Any(static mount => !mount.IsReadOnly);
+
     /// <summary>Stops the application if the folder has another network, or if the folder and the database do not last equally.</summary>
     public void Check(ClusterSettings settings, ClusterTopology topology)
     {
-        foreach (IResource database in new[] { topology.Postgres, topology.Azure?.Blobs }.OfType<IResource>())
-            RequireSameLifetime(database);
+        foreach (IResource server in topology.ListDatabaseServers())
+            RequireSameLifetime(server);
 
         if (ReadGenesis(settings) is not { } genesis)
         {
@@ -33,6 +36,11 @@ internal sealed class ClusterFolder(WalrusResource network) : IDisposable
         {
             throw Refuse($"has a cluster of {genesis.Nodes.Length} nodes and {genesis.Shards} shards. "
                 + $"Call .WithNodes({genesis.Nodes.Length}, shards: {genesis.Shards}).AsCluster(), or use another folder.");
+        }
+        else if (topology.ListDatabaseServers().Any() && Directory.Exists(settings.In("ledger")))
+        {
+            throw Refuse("has a cluster that keeps its ledger there, and cannot move it to a database. Use another folder, or add the "
+                + "database only if (builder.ExecutionContext.IsPublishMode).");
         }
     }
 
@@ -51,7 +59,7 @@ internal sealed class ClusterFolder(WalrusResource network) : IDisposable
         }
     }
 
-    public void Dispose()
+    public void DeleteTemporary()
     {
         try
         {
@@ -65,13 +73,9 @@ internal sealed class ClusterFolder(WalrusResource network) : IDisposable
     }
 
     /// <summary>The database is useless without the keys and slivers in the folder, and they are useless without the database.</summary>
-    private void RequireSameLifetime(IResource database)
+    private void RequireSameLifetime(IResource server)
     {
-        IResource server = database;
-        while (server is IResourceWithParent child)
-            server = child.Parent;
-        bool isTemporary = server.IsContainer()
-            && !server.Annotations.OfType<ContainerMountAnnotation>().Any(static mount => !mount.IsReadOnly)
+        bool isTemporary = IsContainerWithoutVolume(server)
             && !server.Annotations.OfType<ContainerLifetimeAnnotation>().Any(static kept => kept.Lifetime == ContainerLifetime.Persistent);
 
         if (isTemporary && network.DataFolder is not null)
@@ -84,7 +88,7 @@ internal sealed class ClusterFolder(WalrusResource network) : IDisposable
         if (!isTemporary && network.DataFolder is null)
         {
             throw new DistributedApplicationException(
-                $"'{database.Name}' outlives this run, but the keys and slivers of '{network.Name}' would not. "
+                $"'{server.Name}' outlives this run, but the keys and slivers of '{network.Name}' would not. "
                 + $"Add .WithDataFolder(\"data\") to '{network.Name}'.");
         }
     }

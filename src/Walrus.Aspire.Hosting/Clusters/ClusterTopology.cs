@@ -44,6 +44,14 @@ internal sealed class ClusterTopology : IProviderConfiguration
 
     private bool IsPublished => Secret is not null;
 
+    /// <summary>Lists the resources that hold the ledger or S3's names. For a database, that is its server.</summary>
+    public IEnumerable<IResource> ListDatabaseServers()
+    {
+        return new[] { Postgres, Azure?.Blobs, Names }.OfType<IResource>().Select(FindServer);
+
+        static IResource FindServer(IResource resource) => resource is IResourceWithParent child ? FindServer(child.Parent) : resource;
+    }
+
     public void AddNode<T>(IResourceBuilder<T> node, int index, EndpointReference gateway)
         where T : IResourceWithArgs, IResourceWithEnvironment, IResourceWithEndpoints
     {

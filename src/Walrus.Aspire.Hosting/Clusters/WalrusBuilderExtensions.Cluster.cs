@@ -40,7 +40,8 @@ public static partial class WalrusBuilderExtensions
     /// <param name="builder">The cluster.</param>
     /// <param name="database">A database resource, or a connection string.</param>
     /// <example><code>
-    /// builder.AddWalrus("storage").AsCluster().WithPostgres(builder.AddPostgres("postgres").AddDatabase("walrusdb"));
+    /// var database = builder.AddPostgres("postgres").WithDataVolume().AddDatabase("walrusdb");
+    /// builder.AddWalrus("storage").AsCluster().WithDataFolder("../data").WithPostgres(database);
     /// </code></example>
     public static IResourceBuilder<WalrusResource> WithPostgres(
         this IResourceBuilder<WalrusResource> builder, IResourceBuilder<IResourceWithConnectionString> database)

@@ -32,8 +32,6 @@ internal sealed class WalrusCluster
         _folder = new ClusterFolder(gateway.Resource);
         _inherited = new(ReadInheritedAsync);
         _nodeBasePort = IsPublished ? ContainerNodePort : NodePorts.Find(Network.Nodes);
-        // The container disposes only what a factory has returned.
-        Application.Services.AddKeyedSingleton(Network, (_, _) => _folder);
         Topology = new ClusterTopology(Application, $"{Network.Name}-cluster-secret", ReadSettings);
         Topology.AddGateway(gateway.OnBeforeResourceStarted(FoundAsync));
         DevelopmentCommands.RemoveNodeSwitches(Network);
@@ -137,41 +135,64 @@ internal sealed class WalrusCluster
 
     private Task CheckAsync(BeforeStartEvent starting, CancellationToken cancellationToken)
     {
-        if (!IsPublished)
+        if (IsPublished)
         {
-            starting.Services.GetRequiredKeyedService<ClusterFolder>(Network).Check(ReadSettings(), Topology);
-            ResourceNotificationService notifications = starting.Services.GetRequiredService<ResourceNotificationService>();
-            if (Network.DataFolder is null)
-                starting.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => Kill(notifications));
-        }
-        else if (Network.Existing is null && Topology.Postgres is null)
-        {
-            throw new DistributedApplicationException(
-                $"The cluster '{Network.Name}' needs PostgreSQL when it is published, because its containers share no disk. "
-                + "Add .WithPostgres(builder.AddConnectionString(\"walrusdb\")), or pass it a PostgreSQL database resource.");
+            if (Network.Existing is null)
+                RequireLastingDatabase();
+            return Task.CompletedTask;
         }
 
+        _folder.Check(ReadSettings(), Topology);
+        ResourceNotificationService notifications = starting.Services.GetRequiredService<ResourceNotificationService>();
+        if (Network.DataFolder is null)
+            starting.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => Discard(notifications));
         return Task.CompletedTask;
     }
 
-    /// <summary>Ends a cluster that keeps nothing. Aspire would stop it only after the AppHost has deleted its files.</summary>
-    private void Kill(ResourceNotificationService notifications)
+    private void RequireLastingDatabase()
+    {
+        if (Topology.Postgres is null)
+        {
+            throw new DistributedApplicationException(
+                $"The cluster '{Network.Name}' needs PostgreSQL when it is published, because its containers share no disk. "
+                + "Add .WithPostgres(builder.AddConnectionString(\"walrusdb\")), or pass it a PostgreSQL database resource. "
+                + "To keep local runs as they are, make that call only if (builder.ExecutionContext.IsPublishMode).");
+        }
+
+        if (Topology.ListDatabaseServers().FirstOrDefault(ClusterFolder.IsContainerWithoutVolume) is { } server)
+        {
+            throw new DistributedApplicationException(
+                $"Replacing the container '{server.Name}' would lose all files of '{Network.Name}'. Add .WithDataVolume() to it.");
+        }
+    }
+
+    /// <summary>
+    /// Ends a cluster that keeps nothing, and deletes its files. Aspire would stop its processes only after the AppHost has exited.
+    /// </summary>
+    private void Discard(ResourceNotificationService notifications)
     {
         foreach (IResource resource in Processes.Select(static process => process.Resource))
         {
-            if (!notifications.TryGetCurrentState(resource.Name, out ResourceEvent? current)
-                || current.Snapshot.State?.Text != KnownResourceStates.Running
-                || current.Snapshot.Properties.FirstOrDefault(static property => property.Name == "executable.pid")?.Value is not int id)
-                continue;
-            try
-            {
-                using Process process = Process.GetProcessById(id);
-                process.Kill();
-            }
-            catch (ArgumentException)
-            {
-                // The process has just exited.
-            }
+            if (notifications.TryGetCurrentState(resource.Name, out ResourceEvent? current)
+                && current.Snapshot.State?.Text == KnownResourceStates.Running
+                && current.Snapshot.Properties.FirstOrDefault(static property => property.Name == "executable.pid")?.Value is int id)
+                Kill(id);
+        }
+
+        _folder.DeleteTemporary();
+    }
+
+    private static void Kill(int id)
+    {
+        try
+        {
+            using Process process = Process.GetProcessById(id);
+            process.Kill();
+            process.WaitForExit(TimeSpan.FromSeconds(2));
+        }
+        catch (ArgumentException)
+        {
+            // The process has just exited.
         }
     }
 }

@@ -16,7 +16,19 @@ internal sealed class BucketHealth(WalrusBucketResource bucket)
 
     private long? _lastSeen;
 
-    public async Task<HealthCheckResult> CheckAsync(CancellationToken cancellationToken)
+    /// <summary>Monitors a bucket. It has no process, so it starts over whenever its network does.</summary>
+    public static void Monitor(IResourceBuilder<WalrusBucketResource> bucket, IResourceBuilder<WalrusResource> network)
+    {
+        BucketHealth health = new(bucket.Resource);
+        HealthMonitor monitor = HealthMonitor.Attach(bucket, health.CheckAsync);
+        network.OnBeforeResourceStarted((_, starting, _) =>
+        {
+            health._lastSeen = null;
+            return monitor.ResetAsync(starting.Services);
+        });
+    }
+
+    private async Task<HealthCheckResult> CheckAsync(CancellationToken cancellationToken)
     {
         if (bucket.Parent.Health?.Report is not { Status: { } status } network)
             return HealthCheckResult.Unhealthy($"'{bucket.Parent.Name}' is starting.");
@@ -42,8 +54,11 @@ internal sealed class BucketHealth(WalrusBucketResource bucket)
         string accessKey = await bucket.RootKey.AccessKey.GetValueAsync(cancellationToken) ?? "",
             secretKey = await bucket.RootKey.SecretKey.GetValueAsync(cancellationToken) ?? "";
         S3Signer signer = new(new Uri(bucket.Parent.S3Endpoint.Url), accessKey, secretKey, TimeProvider.System);
-        if (await SendAsync(HttpMethod.Head) is (HttpStatusCode.OK, _))
+        (HttpStatusCode found, _) = await SendAsync(HttpMethod.Head);
+        if (found == HttpStatusCode.OK)
             return null;
+        if (found != HttpStatusCode.NotFound)
+            return $"S3 returned {(int)found} for the bucket '{bucket.BucketName}'. {bucket.Parent.Health?.Report?.Description}";
         if (bucket.Parent.Buckets.Any(other => other.BucketName == bucket.BucketName && other.Settings.Count > 0))
             return $"The bucket '{bucket.BucketName}' is not available. '{bucket.Parent.Name}' creates it with its settings when it starts.";
 

@@ -43,8 +43,17 @@ internal sealed class HealthMonitor
         HealthMonitor monitor = new(builder.Resource, check);
         builder.OnInitializeResource((_, initialized, cancellationToken) => monitor.RunAsync(initialized.Notifications, cancellationToken))
             .OnBeforeResourceStarted((_, starting, _) => monitor.ResetAsync(starting.Services))
-            .OnResourceReady((_, ready, _) => monitor.DelayReadyEventAsync(builder.ApplicationBuilder, ready.Services));
+            .OnResourceReady((_, ready, running) => monitor.DelayReadyEventAsync(builder.ApplicationBuilder, ready.Services, running));
         return monitor;
+    }
+
+    /// <summary>Forgets the last result, because the process behind the resource is starting.</summary>
+    public Task ResetAsync(IServiceProvider services)
+    {
+        if (_usable.Task.IsCompleted)
+            _usable = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _workingSince = null;
+        return PublishAsync(services.GetRequiredService<ResourceNotificationService>(), report: null);
     }
 
     private async Task RunAsync(ResourceNotificationService notifications, CancellationToken cancellationToken)
@@ -55,6 +64,9 @@ internal sealed class HealthMonitor
             await notifications.WaitForResourceAsync(_resource.Name, KnownResourceStates.Running, cancellationToken);
             TaskCompletionSource usable = _usable;
             HealthCheckResult result = await CheckAsync(cancellationToken);
+            // The resource has been restarted meanwhile, so the result is about its earlier process.
+            if (usable != _usable)
+                continue;
             await PublishAsync(notifications, new HealthReportSnapshot(ReportName, result.Status, result.Description, ExceptionText: null));
 
             _workingSince = result.Status == HealthStatus.Unhealthy ? null : _workingSince ?? _time.GetTimestamp();
@@ -84,19 +96,18 @@ internal sealed class HealthMonitor
             snapshot.WithHealthReports([shown, .. snapshot.HealthReports.Where(static other => other.Name != ReportName)]));
     }
 
-    private Task ResetAsync(IServiceProvider services)
+    /// <summary>Waits until the resource is usable.</summary>
+    /// <param name="running">Is canceled when the process that this event is about has ended.</param>
+    private async Task DelayReadyEventAsync(
+        IDistributedApplicationBuilder application, IServiceProvider services, CancellationToken running)
     {
-        if (_usable.Task.IsCompleted)
-            _usable = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        return PublishAsync(services.GetRequiredService<ResourceNotificationService>(), report: null);
-    }
+        CancellationToken stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        await _usable.Task.WaitAsync(stopping);
+        // The next process has its own event. Finishing this one would run the other handlers twice, and failing it would fail the
+        // waiting services.
+        if (running.IsCancellationRequested)
+            await Task.Delay(Timeout.InfiniteTimeSpan, _time, stopping);
 
-    /// <summary>
-    /// Waits until the resource is usable, even if its process is restarted meanwhile. A canceled handler would fail the waiting services.
-    /// </summary>
-    private async Task DelayReadyEventAsync(IDistributedApplicationBuilder application, IServiceProvider services)
-    {
-        await _usable.Task.WaitAsync(services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
         // This late subscription runs after Aspire's own wait.
         if (Interlocked.Increment(ref _readyEvents) == 1)
             application.Eventing.Subscribe<BeforeResourceStartedEvent>(WaitForRestartAsync);

@@ -108,7 +108,9 @@ internal sealed class RunningUpload : IAsyncDisposable
         }
         catch (Exception e) when (e is StorageNodeException or ProtocolException and not BlobTooLargeException)
         {
-            Activity.Current?.SetStatus(ActivityStatusCode.Error, e.Message);
+            // Without a span of our own, the current one is the caller's, and one node's failure does not fail the upload.
+            if (Activity.Current is { } span && span.Source == WalrusTelemetry.Activities)
+                span.SetStatus(ActivityStatusCode.Error, e.Message);
             _encoding.StopWaitingFor(member);
             _quorum.Fail(member, e);
             return !UploadFailure.MayRecover(e);

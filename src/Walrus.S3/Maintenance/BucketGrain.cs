@@ -48,6 +48,7 @@ internal sealed class BucketGrain(
     public async Task<bool> KeepAsync()
     {
         this.MoveIfCutOff(replica);
+        fence.MoveIfOutdated(this);
         long bucket = Bucket;
         CancellationToken stopping = lifetime.ApplicationStopping;
         int done = 0;

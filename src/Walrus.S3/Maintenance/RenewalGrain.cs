@@ -27,6 +27,7 @@ internal sealed class RenewalGrain(
     public async Task<string?> RenewAsync()
     {
         this.MoveIfCutOff(replica);
+        fence.MoveIfOutdated(this);
         CancellationToken stopping = lifetime.ApplicationStopping;
         try
         {

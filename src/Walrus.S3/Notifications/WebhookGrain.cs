@@ -55,6 +55,7 @@ internal sealed class WebhookGrain(
             // Move to another silo if this one has lost contact with the ledger. This is done only after a failure, because moving resets
             // the retry delays.
             this.MoveIfCutOff(replica);
+            fence.MoveIfOutdated(this);
             throw;
         }
     }

@@ -58,6 +58,15 @@ public sealed class AsClusterTests : PublishingTest
         Assert.Contains("Add .WithPostgres(", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_database_container_without_a_volume_cannot_be_published()
+    {
+        Exception refusal = await Assert.ThrowsAsync<DistributedApplicationException>(() => PublishAsync(storage =>
+            storage.AsCluster().WithPostgres(storage.ApplicationBuilder.AddResource(new Database("db")).WithImage("postgres"))));
+
+        Assert.Contains("Add .WithDataVolume()", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Theory, InlineData(true), InlineData(false)]
     public async Task A_cluster_that_is_published_as_a_connection_string_leaves_no_node_and_needs_no_database(bool isClusterFirst)
     {
@@ -118,6 +127,9 @@ public sealed class AsClusterTests : PublishingTest
         await AssertRefusedAsync("in one process", storage => storage.AsCluster().WithDataFolder(single));
         await AssertRefusedAsync("Call AsCluster", storage => storage.WithDataFolder(cluster));
         await AssertRefusedAsync(".WithNodes(2, shards: 10)", storage => storage.AsCluster().WithDataFolder(cluster));
+        Directory.CreateDirectory(Path.Combine(cluster, "ledger"));
+        await AssertRefusedAsync("cannot move it to a database", storage => storage.WithNodes(2, shards: 10).AsCluster()
+            .WithDataFolder(cluster).WithPostgres(storage.ApplicationBuilder.AddConnectionString("db")));
         Assert.Single(Directory.GetFileSystemEntries(single));
     }
 

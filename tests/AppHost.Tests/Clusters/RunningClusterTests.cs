@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using System.Text;
@@ -45,6 +46,54 @@ public sealed partial class RunningClusterTests : PublishingTest
         }
 
         Assert.Empty(Directory.GetDirectories(Path.GetTempPath(), "walrus-cluster-*").Except(folders));
+    }
+
+    [Fact]
+    public async Task A_second_gateway_with_its_own_names_is_refused_and_does_not_stop_the_snapshots()
+    {
+        ClusterSettings cluster =
+            new() { Nodes = 1, Shards = 10, Epoch = null, NodeBasePort = FreePorts.Take(), Bind = "127.0.0.1", Data = Folder };
+        cluster.WriteGenesis(cluster.Found(cluster.Plan()));
+        await using ServerProcessHandle refused = await StartAsync("refused", "node,gateway,s3");
+        await using ServerProcessHandle current = await StartAsync("current", "gateway,s3");
+        S3Probe late = new(cluster.In("refused")), s3 = new(cluster.In("current"));
+
+        // A listing creates the other database, and a step of the clock activates the maintenance grains beside it.
+        await late.SendAsync(HttpMethod.Get, "/");
+        await AdvanceAsync(refused);
+        await s3.SendAsync(HttpMethod.Put, "/photos");
+        await s3.SendAsync(HttpMethod.Put, "/photos/a", [1]);
+        string first = await ReadSnapshotAsync();
+
+        await Until("the first gateway has taken another snapshot", async () =>
+        {
+            await AdvanceAsync(current);
+            return await ReadSnapshotAsync() != first;
+        });
+        await late.SendAsync(HttpMethod.Get, "/", expected: HttpStatusCode.ServiceUnavailable);
+
+        async Task<string> ReadSnapshotAsync() =>
+            $"{JsonNode.Parse(await s3.SendAsync(HttpMethod.Get, "/_walrus/status"))!["lastSnapshot"]}";
+
+        static async Task AdvanceAsync(ServerProcessHandle gateway) =>
+            (await gateway.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 600 })).EnsureSuccessStatusCode();
+
+        Task<ServerProcessHandle> StartAsync(string name, string roles)
+        {
+            int port = FreePorts.Take(2);
+            string[] options =
+            [
+                "--roles", roles, "--data", cluster.In(name), "--keys", cluster.KeysFolder, "--genesis", cluster.GenesisFile,
+                "--dev", "true", "--ledger-folder", cluster.In("ledger"), "--node-base-port", $"{cluster.NodeBasePort}",
+                "--gateway-port", $"{port}", "--s3-port", $"{port + 1}",
+            ];
+            return ServerProcessHandle.StartAsync(options, new Dictionary<string, string>
+            {
+                ["Orleans__Clustering__ProviderType"] = "AdoNet",
+                ["Orleans__Clustering__Invariant"] = "Microsoft.Data.Sqlite",
+                ["Orleans__Clustering__ConnectionString"] = $"Data Source={cluster.In("cluster.db")}",
+            }, port);
+        }
     }
 
     [Fact]

@@ -17,6 +17,7 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
     private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
 
     private volatile Approval? _approval;
+    private volatile bool _isRefusing;
 
     private sealed record Approval(long Failures, ObjectId? Newest);
 
@@ -46,8 +47,19 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
             : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
             + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
         health.Report(Outdated, refusal);
+        _isRefusing = refusal is not null;
         _approval = refusal is null ? new Approval(failures, newest?.Blob.Id) : null;
         return refusal is null ? state : throw S3Exception.ServiceUnavailable(refusal);
+    }
+
+    /// <summary>
+    /// Deactivates a grain if this process's database is outdated. Otherwise the grain would stay here, and fail the calls of the process
+    /// that has the current database.
+    /// </summary>
+    public void MoveIfOutdated(IGrainBase grain)
+    {
+        if (_isRefusing)
+            grain.DeactivateOnIdle();
     }
 
     /// <summary>Whether the database is empty although the account had snapshots, all of which have expired.</summary>

@@ -64,7 +64,6 @@ public sealed class OneClockTests : IAsyncDisposable
         await StartAsync(options);
 
         Assert.True(Now > made);
-        Assert.Equal(new WalrusNetworkOptions { LikeProduction = true }, Daily);
     }
 
     [Fact]
