@@ -103,6 +103,7 @@ internal sealed record IncidentBody(
 /// <param name="SeenMs">The last time at which the process is known to have run.</param>
 /// <param name="IsStopped">Whether the process stopped cleanly at that time.</param>
 /// <param name="RestoreMs">The time of the last restore that was recorded.</param>
-/// <param name="Repairs">For each node that was repaired after a failed proof, the epoch of that proof.</param>
+/// <param name="Repairs">For each node that was repaired after a failed proof, that proof.</param>
 internal sealed record SavedIncidents(
-    IncidentBody[] Incidents, ulong SeenMs, uint SeenEpoch, bool IsStopped, ulong? RestoreMs, Dictionary<string, uint> Repairs);
+    IncidentBody[] Incidents, ulong SeenMs, uint SeenEpoch, bool IsStopped, ulong? RestoreMs,
+    Dictionary<string, FailedProofBody> Repairs);

@@ -46,9 +46,16 @@ internal sealed class S3SignIns(DashboardOptions options) : IDisposable
     public S3Client? CreateRootClient() =>
         options.S3.FindRootKey?.Invoke() is var (accessKey, secretKey) ? CreateClient(accessKey, secretKey) : null;
 
-    /// <summary>Begins a session and returns its token, or returns null if this is not the root key of this process's S3.</summary>
+    /// <summary>
+    /// Begins a session and returns its token, or returns null if this is not the root key of this process's S3. The secret must be as
+    /// long as the dashboard's own token, because it opens the same pages.
+    /// </summary>
     public string? SignInAsRoot(string accessKey, string secretKey)
     {
+        const int MinSecretLength = 16;
+        if (secretKey.Length < MinSecretLength)
+            return null;
+
         bool isRoot = options.S3.FindRootKey?.Invoke() is var (rootAccess, rootSecret)
             && CryptographicOperations.FixedTimeEquals(Hash(accessKey, secretKey), Hash(rootAccess, rootSecret));
         return isRoot && options.S3.Endpoint is not null ? Clients.Add(CreateClient(accessKey, secretKey)) : null;

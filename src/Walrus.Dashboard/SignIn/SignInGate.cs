@@ -243,7 +243,8 @@ internal sealed class SignInGate(SignInOptions options, bool guardsMetrics)
     private static string? Explain(SignInError error) => error switch
     {
         SignInError.WrongToken => "This token is not valid.",
-        SignInError.WrongKey => "This is not the server's root key. With another key, sign in with the token first.",
+        SignInError.WrongKey =>
+            "Only the server's root key signs in here, and only if its secret has 16 characters or more. Otherwise, use the token first.",
         SignInError.NotAllowed => "Your account is not allowed to use this dashboard. Ask its operator.",
         SignInError.Failed => "Signing in failed. Try again; the server's log has the reason.",
         _ => null,

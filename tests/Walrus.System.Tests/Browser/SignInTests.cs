@@ -69,7 +69,7 @@ public sealed class SignInTests(Browser browser) : IDisposable
 
         await page.GotoAsync("buckets");
         await SignInAsync("wrong");
-        await Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("This is not the server's root key.");
+        await Expect(page.GetByRole(AriaRole.Alert)).ToContainTextAsync("Only the server's root key signs in here");
         await SignInAsync(key["AWS_SECRET_ACCESS_KEY"]);
         await Expect(page.GetByLabel("New bucket")).ToBeVisibleAsync();
         string session = await page.EvaluateAsync<string>("localStorage.getItem('walrus-s3-session')");

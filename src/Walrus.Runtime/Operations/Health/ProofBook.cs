@@ -19,8 +19,8 @@ internal sealed class ProofBook
     private (EpochChallenge Challenge, uint Epoch, Judgement? Judgement)? _source;
     private Dictionary<string, FailedProofBody> _failures = [];
 
-    /// <summary>For each node of this process that was repaired after a failed proof, the epoch of that proof.</summary>
-    public ConcurrentDictionary<string, uint> Repairs { get; } = new();
+    /// <summary>For each node of this process that was repaired after a failed proof, that proof.</summary>
+    public ConcurrentDictionary<string, FailedProofBody> Repairs { get; } = new();
 
     /// <summary>The last challenge that counted, or null if none is known.</summary>
     public LastChallengeBody? Last => _judgement?.Report?.Summarize();
@@ -33,9 +33,15 @@ internal sealed class ProofBook
     public FailedProofBody? Find(LedgerMachine machine, string node)
     {
         Refresh(machine);
-        if (machine.CertifiedCount == 0 || _failures.GetValueOrDefault(node) is not { } failure)
+        // Without blobs or without challenges, the node could never pass a later one.
+        if (_failures.GetValueOrDefault(node) is not { } failure
+            || machine.CertifiedCount == 0 || machine.ChallengeSettings.ExplainAbsence() is not null)
             return null;
-        return Repairs.TryGetValue(node, out uint epoch) && epoch == failure.Epoch ? failure with { IsRepaired = true } : failure;
+
+        // An epoch has several rounds, so its result can still get worse after a repair.
+        bool isRepaired = Repairs.GetValueOrDefault(node) is { } repaired
+            && repaired.Epoch == failure.Epoch && repaired.Unproven >= failure.Unproven && repaired.Refuted >= failure.Refuted;
+        return failure with { IsRepaired = isRepaired };
     }
 
     /// <summary>Lists the members that have a failed proof.</summary>
@@ -49,14 +55,14 @@ internal sealed class ProofBook
     public void NoteRebuild(string node, FailedProofBody? failure)
     {
         if (failure is not null)
-            Repairs[node] = failure.Epoch;
+            Repairs[node] = failure with { IsRepaired = true };
     }
 
     /// <summary>Takes note of a successful rehearsal. Nobody checks its answers, so it cannot clear a node that was refuted.</summary>
     public void NoteRehearsal(string node, FailedProofBody? failure)
     {
         if (failure is { Refuted: 0 })
-            Repairs[node] = failure.Epoch;
+            Repairs[node] = failure with { IsRepaired = true };
     }
 
     private static FailedProofBody? FindPast(LedgerMachine machine, CommitteeMember member, EpochReportBody? last)

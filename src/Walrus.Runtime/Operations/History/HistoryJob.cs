@@ -22,8 +22,9 @@ internal sealed partial class HistoryJob(
     // A block's events reach the event log a moment after the block.
     private const int MaxAttempts = 5;
 
-    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1), WriteLimit = TimeSpan.FromSeconds(5);
 
+    private Task _writing = Task.CompletedTask;
     private uint? _epoch;
     private int _attempts;
     private long? _observedAt;
@@ -37,7 +38,7 @@ internal sealed partial class HistoryJob(
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StopAsync(CancellationToken cancellationToken) => TryAsync(() =>
+    public Task StopAsync(CancellationToken cancellationToken) => WriteAsync(() =>
     {
         incidents.Save(isStopped: true);
         return Task.CompletedTask;
@@ -55,7 +56,7 @@ internal sealed partial class HistoryJob(
         {
             _observedAt = clock.Underlying.GetTimestamp();
             incidents.Observe();
-            await TryAsync(() =>
+            await WriteAsync(() =>
             {
                 if (incidents.SaveIfDue())
                     _failure = null;
@@ -93,7 +94,7 @@ internal sealed partial class HistoryJob(
         }
 
         if (!waits && before == current - 1)
-            await epochs.MarkAsync(current - 1, stored, moved, cancellationToken);
+            await WriteAsync(() => epochs.MarkAsync(current - 1, stored, moved, cancellationToken));
     }
 
     /// <summary>Returns the newest epoch from <paramref name="oldest"/> on whose challenge counted.</summary>
@@ -108,6 +109,24 @@ internal sealed partial class HistoryJob(
         return null;
     }
 
+    /// <summary>
+    /// Writes a file, unless an earlier write still hangs. This job also follows the proofs, and must go on while a disk does not respond.
+    /// </summary>
+    private async Task WriteAsync(Func<Task> write)
+    {
+        if (!_writing.IsCompleted)
+            return;
+        _writing = Task.Run(() => TryAsync(write));
+        try
+        {
+            await _writing.WaitAsync(WriteLimit, clock.Underlying);
+        }
+        catch (TimeoutException)
+        {
+            Report("The disk of the data folder does not respond.");
+        }
+    }
+
     private async Task TryAsync(Func<Task> work)
     {
         try
@@ -116,10 +135,15 @@ internal sealed partial class HistoryJob(
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or EventsUnreadableException)
         {
-            if (_failure != exception.Message)
-                LogFailure(logger, exception.Message);
-            _failure = exception.Message;
+            Report(exception.Message);
         }
+    }
+
+    private void Report(string failure)
+    {
+        if (_failure != failure)
+            LogFailure(logger, failure);
+        _failure = failure;
     }
 
     [LoggerMessage(1, LogLevel.Warning, "The history of incidents and epochs is incomplete. Nothing else is affected. {Cause}")]

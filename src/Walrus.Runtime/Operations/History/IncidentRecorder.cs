@@ -14,7 +14,7 @@ internal sealed class IncidentRecorder(
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMinutes(1);
 
     private HashSet<string> _rebuilding = [];
-    private Dictionary<string, uint> _savedRepairs = [];
+    private Dictionary<string, FailedProofBody> _savedRepairs = [];
     private ulong? _restoreMs;
     private long? _savedAt;
     private bool _hasBegun;
@@ -66,8 +66,8 @@ internal sealed class IncidentRecorder(
             (ulong seenMs, uint seenEpoch) = (Math.Min(saved.SeenMs, nowMs), Math.Min(saved.SeenEpoch, epoch));
             log.Add(new IncidentBody(problem, Subject: null, seenMs, nowMs, seenEpoch, epoch));
             _rebuilding = ListRebuilding(saved.Incidents);
-            foreach ((string node, uint failedIn) in saved.Repairs)
-                proofs.Repairs.TryAdd(node, failedIn);
+            foreach ((string node, FailedProofBody failure) in saved.Repairs)
+                proofs.Repairs.TryAdd(node, failure);
         }
 
         _restoreMs = saved?.RestoreMs;
@@ -86,7 +86,7 @@ internal sealed class IncidentRecorder(
     private static HashSet<string> ListRebuilding(IEnumerable<IncidentBody> incidents) =>
     [
         .. from incident in incidents
-           where incident is { EndMs: null, Nodes: null } && incident.Problem == NetworkSurvey.NodeRebuilding.Name
+           where incident is { EndMs: null, Nodes: null, Subject: not null } && incident.Problem == NetworkSurvey.NodeRebuilding.Name
            select incident.Subject!,
     ];
 }

@@ -53,6 +53,19 @@ public sealed class ProofBookTests
     }
 
     [Fact]
+    public void A_repair_does_not_excuse_a_refutation_later_in_the_same_epoch()
+    {
+        _book.NoteRehearsal("node-4", new FailedProofBody(Epoch: 1, Shards: 10, Unproven: 10, Refuted: 0));
+
+        _bench.Hold(0);
+        foreach (ObjectId node in Others)
+            _bench.Ok(node, _bench.Dispute(node, _bench.Ledger.IdOf(4)));
+        End();
+
+        Assert.Equal(new FailedProofBody(Epoch: 1, Shards: 10, Unproven: 10, Refuted: 10, IsRepaired: false), Failure);
+    }
+
+    [Fact]
     public void A_repair_excuses_only_the_failure_before_it()
     {
         _bench.Hold(0, Others);

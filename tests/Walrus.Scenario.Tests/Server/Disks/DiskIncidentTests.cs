@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
@@ -89,6 +90,29 @@ public sealed class DiskIncidentTests : IAsyncLifetime
         await _server.AssertAllBlobsReadAsync();
         _disks[1].Unplug();
         await WaitForIncidentAsync("disk-2 failed");
+    }
+
+    [Fact, LinuxOnly]
+    public async Task A_write_of_the_history_that_hangs_does_not_stop_its_job()
+    {
+        string draft = $"{_server.Services.GetRequiredService<HistoryFolder>().IncidentFile}.new";
+        await _server.StopAsync();
+        using (Process mkfifo = Process.Start("mkfifo", [draft]))
+            await mkfifo.WaitForExitAsync();
+        // A full pipe blocks its writer, as a hung disk does.
+        await using FileStream pipe = new(draft, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+        byte[] filling = new byte[16 * Environment.SystemPageSize];
+        await pipe.WriteAsync(filling);
+
+        await _server.RestartAsync(_disks);
+
+        await _server.Gateway.WaitForAsync(
+            "the job tells of its failure",
+            static status => status.ListJobs().Any(static it => it.Job is { Name: "history", Progress: { } }));
+        _disks[1].Unplug();
+        await WaitForIncidentAsync("disk-2 failed");
+        File.Delete(draft);
+        await pipe.ReadExactlyAsync(filling);
     }
 
     [Fact]

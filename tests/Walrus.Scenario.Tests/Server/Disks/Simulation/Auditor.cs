@@ -101,7 +101,9 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
     /// missed a challenge during a fault rightly stays unproven until the next one, even if it has lost nothing.
     /// </summary>
     private bool IsHealthy(NetworkStatusBody status) => status.Status == NetworkStatusBody.Healthy
-        || (status.Has("node_unproven") && status.Processes[0].Problems.All(static problem => problem.Name == "node_unproven"))
+        || (status.Status == NetworkStatusBody.Degraded && status.Has("node_unproven")
+            && status.Processes[0].Problems.All(static problem => problem.Name == "node_unproven")
+            && status.Nodes.All(static node => node is { State: NodeStatusBody.Up, FailedProof: null or { Refuted: 0 } }))
         || (users.HasFilled && status.Processes[0].Problems.All(static problem => problem.Name is "capacity_low" or "running_out"));
 
     private static bool IsRedundancyGood(NetworkStatusBody status) =>
