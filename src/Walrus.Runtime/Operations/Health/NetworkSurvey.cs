@@ -156,7 +156,7 @@ internal sealed class NetworkSurvey(
         return status with
         {
             OnDisk = measured is [] ? null : new OnDiskBody(bytes, measured.Sum(static space => space.Used.Nodes)),
-            Room = replica.Read(machine => meter.EstimateRoom(machine, measured, s3?.Address)),
+            Room = meter.EstimateRoom(measured, s3?.Address),
             Processes = [.. status.Processes.Select(static process => process with { Space = null })],
         };
     }

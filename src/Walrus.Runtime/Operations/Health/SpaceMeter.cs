@@ -49,12 +49,19 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     }
 
     /// <summary>Estimates how much more fits in both the capacity and the disks.</summary>
-    public RoomBody EstimateRoom(LedgerMachine machine, ProcessSpaceBody[] processes, Address? s3)
+    public RoomBody EstimateRoom(ProcessSpaceBody[] processes, Address? s3)
+    {
+        // Measure before taking the ledger's lock, because a disk may be slow to answer.
+        double uploadRoom = MeasureUploadRoom?.Invoke() ?? double.PositiveInfinity;
+        return replica.Read(machine => EstimateRoom(machine, processes, s3, uploadRoom));
+    }
+
+    private RoomBody EstimateRoom(LedgerMachine machine, ProcessSpaceBody[] processes, Address? s3, double uploadRoom)
     {
         RedStuffParameters code = new(machine.Genesis.Shards);
         ulong unsold = machine.CapacityForSale - Math.Min(machine.UsedCapacity, machine.CapacityForSale);
         double capacity = Math.Max((double)unsold + machine.CountReusableBytes(s3) - ReservedCapacity, 0);
-        capacity = Math.Min(capacity, MeasureUploadRoom?.Invoke() ?? capacity);
+        capacity = Math.Min(capacity, uploadRoom);
         return machine.ExplainNoCompactBlobs() is null
             ? new RoomBody(Fit(EncodingType.RS2), Fit(EncodingType.Compact))
             : new RoomBody(Fit(EncodingType.RS2));
