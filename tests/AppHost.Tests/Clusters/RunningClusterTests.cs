@@ -85,7 +85,7 @@ public sealed partial class RunningClusterTests : PublishingTest
             [
                 "--roles", roles, "--data", cluster.In(name), "--keys", cluster.KeysFolder, "--genesis", cluster.GenesisFile,
                 "--dev", "true", "--ledger-folder", cluster.In("ledger"), "--node-base-port", $"{cluster.NodeBasePort}",
-                "--gateway-port", $"{port}", "--s3-port", $"{port + 1}",
+                "--nodes", "1", "--gateway-port", $"{port}", "--s3-port", $"{port + 1}",
             ];
             return ServerProcessHandle.StartAsync(options, new Dictionary<string, string>
             {
