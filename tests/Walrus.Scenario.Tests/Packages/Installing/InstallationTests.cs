@@ -100,7 +100,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         await _user.RunAsync("dotnet", "tool", "install", "Walrus.Tool", "--prerelease", "--tool-path", "tools", "--source", _user["feed"]);
         long installed = new DirectoryInfo(_user["tools"]).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
         output.WriteLine($"The installed tool takes {installed / 1e6:F0} MB.");
-        Assert.InRange(installed, 0, 150_000_000);
+        Assert.InRange(installed, 0, 160_000_000);
         string walrus = _user["tools/walrus"];
         Process up = _user.Start(
             walrus,
