@@ -93,6 +93,7 @@ public sealed class DiskIncidentTests : IAsyncLifetime
     }
 
     [Fact, LinuxOnly]
+    [Needs(Tool.Shell)]
     public async Task A_write_of_the_history_that_hangs_does_not_stop_its_job()
     {
         string draft = $"{_server.Services.GetRequiredService<HistoryFolder>().IncidentFile}.new";
