@@ -5,9 +5,10 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Browser.Tests;
 
 /// <summary>Tampers with the gateway's responses, to test that the TypeScript client in Chromium verifies compact blobs.</summary>
+/// <remarks>These tests have their own network, because a compact blob changes what the dashboard tells the other tests.</remarks>
 [Needs(Tool.Chromium, Tool.TypeScript)]
 [Collection(nameof(BrowserCollection))]
-public sealed class BrowserCompactTests(Browser browser, Network network) : IDisposable
+public sealed class BrowserCompactTests(Browser browser, Network network) : IClassFixture<Network>, IDisposable
 {
     private const string Failed = "VerificationFailed";
     private const int Offset = 100_000, Length = 1000;
