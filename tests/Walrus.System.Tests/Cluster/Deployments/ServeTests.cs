@@ -145,7 +145,9 @@ public sealed class ServeTests : IAsyncLifetime
         string parsed = await _server.RunAsync("SYSTEMD_LOG_LEVEL=debug systemd-analyze verify ./walrus.service 2>&1");
         string mount = (await _server.RunAsync($"systemd-escape --path --suffix=mount '{Disk}'")).Trim();
         Assert.Contains($"After: {mount} ", parsed, StringComparison.Ordinal);
-        Assert.Contains($"ReadWritePaths: {Data} -/mnt/disk1 -{Disk}\n", parsed, StringComparison.Ordinal);
+        // A program in the temporary folder cannot have a private one, so its unit may write there.
+        string temporary = parsed.Contains("PrivateTmp: no", StringComparison.Ordinal) ? "/tmp " : "";
+        Assert.Contains($"ReadWritePaths: {temporary}{Data} -/mnt/disk1 -{Disk}\n", parsed, StringComparison.Ordinal);
         Assert.Equal("", await _server.RunAsync(FindFiles));
     }
 
