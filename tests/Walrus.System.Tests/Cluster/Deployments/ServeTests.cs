@@ -142,7 +142,8 @@ public sealed class ServeTests : IAsyncLifetime
 
         // If systemd cannot parse a setting, it prints a warning but still exits with 0. Therefore also check that the output is empty.
         Assert.Equal(new ShellResult(0, "", ""), await _server.TryRunAsync("systemd-analyze verify ./walrus.service"));
-        string parsed = await _server.RunAsync("SYSTEMD_LOG_LEVEL=debug systemd-analyze verify ./walrus.service 2>&1");
+        // The parsed unit is written in blocks, so the log on standard error could land inside one of its lines.
+        string parsed = await _server.RunAsync("SYSTEMD_LOG_LEVEL=debug systemd-analyze verify ./walrus.service 2>/dev/null");
         string mount = (await _server.RunAsync($"systemd-escape --path --suffix=mount '{Disk}'")).Trim();
         Assert.Contains($"After: {mount} ", parsed, StringComparison.Ordinal);
         // A program in the temporary folder cannot have a private one, so its unit may write there.
