@@ -40,6 +40,6 @@ internal sealed partial class IncidentFile(HistoryFolder folder, ILogger<Inciden
         PortableFile.Move(unfinished, path, overwrite: true);
     }
 
-    [LoggerMessage(1, LogLevel.Warning, "The incidents in {File} cannot be read, so the timeline starts anew: {Cause}")]
+    [LoggerMessage(1, LogLevel.Warning, "The incidents in {File} cannot be read, so the timeline starts empty: {Cause}")]
     private static partial void LogUnreadable(ILogger logger, string file, string cause);
 }

@@ -55,7 +55,7 @@ public sealed class IncidentTests
     }
 
     [Fact]
-    public void What_two_processes_have_seen_is_listed_once_but_their_disks_stay_apart()
+    public void An_incident_of_two_processes_is_listed_once_but_their_disks_stay_apart()
     {
         IncidentBody[] timeline = IncidentTimeline.Of(
         [
