@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Net;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Nodes;
 using Walrus.Hosting.Transport;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -109,6 +111,10 @@ public sealed class VerifierTests(Networks networks)
         await bucket.PutAsync("key", TestBucket.Bytes(Size));
         BlobId blob = BlobId.Parse(Assert.Single((await bucket.LocateAsync("key")).BlobIds));
         await Until("every node has its slivers", () => ListSlivers(network, blob).Length == (encoding == "full" ? 20 : 10));
+
+        // Stop healing. A node that learns of the blob late would otherwise replace the slivers that a test deletes.
+        foreach (WalrusTestNode node in network.Nodes)
+            node.Services.GetRequiredService<BlobRebuilder>().Budget.Dispose();
         return (bucket, blob);
     }
 
