@@ -30,6 +30,8 @@ internal static class BackupCommands
         new Option<string>("--only") { Description = "Restore one part.", HelpName = "keys|ledger|names" }
             .Accept(static text => text is "keys" or "ledger" or "names", "keys, ledger or names"),
         Flag.Create("--replace", "Move an existing ledger, existing names and different keys aside."),
+        Flag.Create("--dry-run", "Print what the restore would do, and change nothing."),
+        Flag.Create("--yes", "Do not ask before the restore."),
         Flag.Create("--take-over", "Let a new data folder use the slivers and names of a server that is gone for good."),
         Flag.Create("--without-packed", "Leave S3 files in their quilts; safe if no object was deleted or overwritten since the backup."));
 
@@ -45,7 +47,7 @@ internal static class BackupCommands
             RequireEither(command, file, fromDisks);
         command.Arguments.Add(file);
         command.Arguments.Add(serverOptions);
-        return new ForwardedCommand(console, command, ReadArguments).With(options);
+        return new ForwardedCommand(console, command, ReadArguments) { SharesTerminal = true }.With(options);
 
         // If the user omits FILE, the parser mistakes the first server option for it: in "--data DIR", FILE is "--data". Forwarding FILE
         // first keeps the arguments in the order in which they were typed.

@@ -8,6 +8,9 @@ namespace Walrus.Cli.Development;
 /// <param name="readArguments">Returns the arguments to pass to the server ahead of the options.</param>
 internal sealed class ForwardedCommand(CommandConsole console, Command command, Func<ParseResult, string[]> readArguments)
 {
+    /// <summary>Whether the server reads from this command's terminal, if there is one, so that it can ask a question.</summary>
+    public bool SharesTerminal { get; init; }
+
     /// <summary>Adds options that are forwarded unchanged to the server, and sets the command's action.</summary>
     public Command With(params Option<string>[] options)
     {
@@ -37,7 +40,7 @@ internal sealed class ForwardedCommand(CommandConsole console, Command command, 
             throw new CommandFailedException($"There is no file '{server}'.", "Correct --server.");
 
         using Interruption interruption = new();
-        using ServerRun run = new(server, arguments, stopsIfOrphaned: true);
+        using ServerRun run = new(server, arguments, stopsIfOrphaned: !SharesTerminal || console.ReadAnswer is null);
         using CancellationTokenRegistration stop = interruption.Token.Register(run.Stop);
         foreach (string line in run.Lines())
         {

@@ -9,6 +9,10 @@ namespace Walrus.Hosting.Backups;
 /// <summary>Restores a backup.</summary>
 internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archive) : Restore(request, Describe(archive))
 {
+    private static readonly TimeSpan ReplacedLifetime = TimeSpan.FromHours(24);
+
+    private List<StoredCopy> _copies = [];
+
     private IReadOnlyList<HoldState> ExistingHolds => Existing?.Holds ?? [];
 
     private bool HasHoldEnded => Manifest.Names?.Hold is { } hold
@@ -17,8 +21,8 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     protected override async Task<List<StoredCopy>> CheckSourceAsync(BackupParts parts, CancellationToken cancellationToken)
     {
         bool withLedger = parts.HasFlag(BackupParts.Ledger);
-        List<StoredCopy> copies = withLedger ? await StoredCopy.FindAllAsync(Options, Progress.Warn, cancellationToken) : [];
-        List<StoredCopy> newer = copies is [] ? [] : await StoredCopy.ListOutsideAsync(ReadRecords(), copies);
+        _copies = parts == BackupParts.Keys ? [] : await StoredCopy.FindAllAsync(Options, Progress.Warn, cancellationToken);
+        List<StoredCopy> newer = !withLedger || _copies is [] ? [] : await StoredCopy.ListOutsideAsync(ReadRecords(), _copies);
 
         if (newer is [var longest, ..] && !Request.DiscardsNewer && !await IsGivenUpAsync(longest, cancellationToken))
         {
@@ -29,7 +33,20 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
 
         if (parts != BackupParts.Keys)
             WarnOfHolds(withLedger);
+        if (Manifest.IsAutomatic && Request.Time.GetUtcNow() - Manifest.Taken > ReplacedLifetime)
+            Progress.Warn("A restore replaced this state more than 24 hours ago, so the bytes of its newer objects may be gone.");
         return newer;
+    }
+
+    protected override async Task<RestorePlan> PlanAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken)
+    {
+        Progress.Report($"Comparing the archive with S3's names", cancellationToken);
+        DateTimeOffset? copied = _copies.Max(static DateTimeOffset? (copy) => copy.Mark.Time);
+        return new RestorePlan("the archive", Manifest.Taken, parts.HasFlag(BackupParts.Ledger), parts.HasFlag(BackupParts.Names))
+        {
+            Difference = parts == BackupParts.Keys || catalog is null ? null : await CompareAsync(catalog),
+            NewerOnDisks = copied > Manifest.Taken && !Manifest.IsAutomatic ? copied : null,
+        };
     }
 
     protected override IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords() => archive.ReadLedger().ToAsyncEnumerable();
@@ -63,8 +80,11 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         return await catalog.UndoMovesAsync(names);
     }
 
-    protected override void RecordRestore(DateTimeOffset time) =>
-        BackupRecord.Save(Options.DataFolder, Manifest.Taken, Contents.Keys, Progress);
+    protected override void RecordRestore(DateTimeOffset time)
+    {
+        if (!Manifest.IsAutomatic)
+            BackupRecord.Save(Options.DataFolder, Manifest.Taken, Contents.Keys, Progress);
+    }
 
     private static RestoreContents Describe(BackupArchive archive)
     {
@@ -74,6 +94,23 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         parts |= manifest.Names is null ? 0 : BackupParts.Names;
         byte[]? founding = manifest.NeedsClusterSecret ? archive.Read(BackupArchive.Cluster) : null;
         return new RestoreContents(manifest, parts, archive.ReadKeys(), archive.Read(BackupArchive.Genesis), founding);
+    }
+
+    /// <summary>Returns null if either side has no names, or if the existing ones are damaged or were created after a loss.</summary>
+    private async Task<CatalogDifference?> CompareAsync(CatalogBackup catalog)
+    {
+        if (Manifest.Names is null || Existing is not { IsEmpty: false, IsUnfinished: false })
+            return null;
+        try
+        {
+            await using Stream rows = archive.Open(BackupArchive.Names);
+            return await catalog.CompareAsync(rows, Request.Time.GetUtcNow());
+        }
+        catch (InvalidDataException exception)
+        {
+            Progress.Warn(exception.Message);
+            return null;
+        }
     }
 
     /// <summary>Returns whether the restore may discard a recovery copy without asking the operator.</summary>

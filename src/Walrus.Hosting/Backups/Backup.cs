@@ -31,6 +31,11 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
 
     public bool SkipsPackedFiles { get; init; }
 
+    public bool SkipsLedger { get; init; }
+
+    /// <inheritdoc cref="BackupManifest.IsAutomatic"/>
+    public bool IsAutomatic { get; init; }
+
     /// <summary>How long the server keeps the encrypted quilts; null to copy their files.</summary>
     public TimeSpan? HoldTime { get; init; }
 
@@ -81,7 +86,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
             Hold = hold is null ? null : (hold.Id, Entry(BackupArchive.HeldFiles)),
         };
         CatalogExport? names = await SaveNamesAsync(target, network, cancellationToken);
-        SavedLedger? ledger = store is null
+        SavedLedger? ledger = store is null || SkipsLedger
             ? null
             : await archive.AddAsync(BackupArchive.Ledger, content => SaveLedgerAsync(store, content, cancellationToken));
         if (ledger is not null && options.DataFolder is { } data)
@@ -110,8 +115,9 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         progress.Report($"Writing the archive to disk", cancellationToken);
         int format = saved?.LastHold is not null ? BackupArchive.FormatWithHolds : BackupArchive.Format;
         BackupManifest manifest = new(format, taken, network, keys.Count, options.ClusterSecret is not null, ledger, saved);
-        await archive.FinishAsync(manifest);
-        BackupRecord.Save(options.DataFolder, taken, keys, progress);
+        await archive.FinishAsync(manifest with { IsAutomatic = IsAutomatic });
+        if (!IsAutomatic)
+            BackupRecord.Save(options.DataFolder, taken, keys, progress);
         return new BackupResult(manifest, gap, isFaulty);
 
         BackupEntry Entry(string name) => write => archive.AddAsync(name, write);

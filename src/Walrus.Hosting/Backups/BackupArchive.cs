@@ -13,7 +13,12 @@ internal sealed class BackupException(string message, Exception? cause = null) :
 
 /// <summary>The contents of a backup. <c>Ledger</c> is null for a process that follows the ledger of another cluster.</summary>
 internal sealed record BackupManifest(
-    int Format, DateTimeOffset Taken, string Network, int Keys, bool NeedsClusterSecret, SavedLedger? Ledger, SavedNames? Names);
+    int Format, DateTimeOffset Taken, string Network, int Keys, bool NeedsClusterSecret, SavedLedger? Ledger, SavedNames? Names)
+{
+    /// <summary>Whether a restore wrote this archive of the state that it replaced. Such an archive does not count as a backup.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAutomatic { get; init; }
+}
 
 internal sealed record SavedLedger(long Records, ulong Block, uint Epoch)
 {

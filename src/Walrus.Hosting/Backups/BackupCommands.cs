@@ -37,6 +37,9 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     private readonly Option<bool> _discardNewer =
         new("--discard-newer") { Description = "Go back although the disks or the data folder have a newer ledger." };
 
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Print what the restore would do, and change nothing." };
+    private readonly Option<bool> _yes = new("--yes") { Description = "Do not ask before the restore." };
+
     private readonly Option<string> _only =
         new Option<string>("--only") { Description = "Restore one part." }.AcceptOnlyFromAmong("keys", "ledger", "names");
 
@@ -47,10 +50,16 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         CustomParser = ParseHold,
     };
 
+    /// <summary>Reads a line that the operator types. This is null if there is no terminal.</summary>
+    public Func<string?>? ReadAnswer { get; init; }
+
     public static bool IsAskedFor(string[] args) => args is ["backup" or "restore", ..];
 
     public static Task<int> RunAsync(string[] args) =>
-        new BackupCommands(Console.Out, Console.Error, static () => Host.CreateApplicationBuilder().Configuration).InvokeAsync(args);
+        new BackupCommands(Console.Out, Console.Error, static () => Host.CreateApplicationBuilder().Configuration)
+        {
+            ReadAnswer = Console.IsInputRedirected || Console.IsErrorRedirected ? null : Console.ReadLine,
+        }.InvokeAsync(args);
 
     public async Task<int> InvokeAsync(string[] args)
     {
@@ -69,7 +78,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             await EntraSignIn.ApplyAsync(options.AzureSettings, cancellationToken);
             return isBackup
                 ? await BackUpAsync(options, parsed, cancellationToken)
-                : await RestoreAsync(options, configuration, parsed, cancellationToken);
+                : await RestoreAsync(options, configuration, parsed, RepeatOptions(server.GivenByName(parsed)), cancellationToken);
         }));
 
         ParseResult result = new RootCommand { command }.Parse(args, ServerArguments.Parsing);
@@ -85,7 +94,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     {
         Command command = new("restore", "Restores a backup, or the recovery copies on the disks. The server must be stopped.")
         {
-            _file, _fromDisks, _only, _replace, _discardNewer,
+            _file, _fromDisks, _only, _replace, _discardNewer, _dryRun, _yes,
         };
         _file.Arity = ArgumentArity.ZeroOrOne;
         command.Validators.Add(result =>
@@ -173,30 +182,52 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         return isFaulty ? Failed : Done;
     }
 
+    /// <summary>Formats the server's options for a command that the operator can paste. Secrets are left out.</summary>
+    private static string RepeatOptions(Dictionary<string, string> given) => string.Concat(
+        from option in ServerOption.All
+        where given.ContainsKey(option.Name) && !option.IsSecret && !ServePlan.ForOneStart.Contains(option.Name)
+        select $" --{option.Name} {ServedServer.Quote(given[option.Name])}");
+
     private async Task<int> RestoreAsync(
-        ServerOptions options, IConfiguration configuration, ParseResult parsed, CancellationToken cancellationToken)
+        ServerOptions options, IConfiguration configuration, ParseResult parsed, string repeated, CancellationToken cancellationToken)
     {
         BackupParts? only = parsed.GetValue(_only) is { } part ? Enum.Parse<BackupParts>(part, ignoreCase: true) : null;
         bool fromDisks = parsed.GetValue(_fromDisks), isDrill = false;
-        RestoreResult result = await WithProgressAsync(async progress =>
+        RestoreResult? result = await WithProgressAsync(async progress =>
         {
             using BackupArchive? archive = await OpenArchiveAsync(parsed.GetValue(_file), progress, cancellationToken);
             options = await ServedBackups.ChooseTargetAsync(options, configuration, archive);
+            if (fromDisks && configuration[OptionTable.Disks.Option.Key] is null)
+                options = await ServedBackups.UseCurrentDisksAsync(options);
             RestoreRequest request = new(options, TimeProvider.System, progress)
             {
                 Only = only,
                 Replaces = parsed.GetValue(_replace),
                 DiscardsNewer = parsed.GetValue(_discardNewer),
                 SkipsPackedFiles = parsed.GetValue(_withoutPacked),
+                AgreeAsync = plan => AgreeAsync(plan, parsed, repeated, progress, cancellationToken),
             };
             Restore restore = fromDisks
                 ? await DiskRestore.PrepareAsync(request, archive, cancellationToken)
                 : new ArchiveRestore(request, archive!);
-            RestoreResult restored = await RunForOwnerAsync(restore, options, cancellationToken);
-            isDrill = !fromDisks && only is null && ServedBackups.IsDrill(options, archive!.ReadKeys());
+            RestoreResult? restored = await RunForOwnerAsync(restore, options, cancellationToken);
+            isDrill = restored is not null && !fromDisks && only is null && ServedBackups.IsDrill(options, archive!.ReadKeys());
             return restored;
         });
+        if (result is null)
+        {
+            await error.WriteLineAsync("Nothing was changed.");
+            return parsed.GetValue(_dryRun) ? Done : Failed;
+        }
+
         await (fromDisks ? ReportRecoveryAsync(options, parsed, result) : ReportRestoreAsync(options, parsed, result, only));
+        if (result.Replaced is { } replaced)
+        {
+            string scope = result.Ledger is null ? "--only names" : "--discard-newer";
+            string command = $"walrus restore {ServedServer.Quote(replaced)} --replace {scope}{repeated}";
+            await error.WriteLineAsync($"For 24 hours, this command undoes the restore: {command.Visible()}");
+        }
+
         if (isDrill)
         {
             await error.WriteLineAsync(
@@ -205,6 +236,26 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         }
 
         return Done;
+    }
+
+    /// <summary>Prints the plan, and asks the operator if there is a terminal.</summary>
+    private async Task<bool> AgreeAsync(
+        RestorePlan plan, ParseResult parsed, string repeated, ProgressLog progress, CancellationToken cancellationToken)
+    {
+        progress.Pause();
+        foreach (string line in plan.Describe($"walrus restore --from-disks --replace{repeated}"))
+            progress.Tell(line.Visible());
+        if (parsed.GetValue(_dryRun))
+        {
+            Print(parsed, plan, []);
+            return false;
+        }
+
+        if (parsed.GetValue(_yes) || ReadAnswer is null)
+            return true;
+        await error.WriteAsync("Continue? [y/N] ");
+        string? answer = await Task.Run(ReadAnswer).WaitAsync(cancellationToken);
+        return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
     }
 
     private static async Task<BackupArchive?> OpenArchiveAsync(string? file, ProgressLog progress, CancellationToken cancellationToken)
@@ -250,7 +301,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     /// Runs the restore. When root runs it, the folder's owner is made the owner of the new files, even after a failure, so that the
     /// service can open them.
     /// </summary>
-    private async Task<RestoreResult> RunForOwnerAsync(Restore restore, ServerOptions options, CancellationToken cancellationToken)
+    private async Task<RestoreResult?> RunForOwnerAsync(Restore restore, ServerOptions options, CancellationToken cancellationToken)
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
             return await restore.RunAsync(cancellationToken);
@@ -259,8 +310,8 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         FolderOwner? owner = FolderOwner.Find([.. folders.OfType<string>()], options.GenesisFile);
         try
         {
-            RestoreResult result = await restore.RunAsync(cancellationToken);
-            if (owner is null)
+            RestoreResult? result = await restore.RunAsync(cancellationToken);
+            if (owner is null && result is not null)
                 await error.WriteLineAsync("The files belong to root. If the server runs as another user, fix the owner with chown -R.");
             return result;
         }

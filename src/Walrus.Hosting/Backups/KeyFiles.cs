@@ -14,6 +14,9 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
 {
     public const string ReplacedSuffix = ".replaced_";
 
+    /// <summary>Whether the settings come from the disks. They are then newer than those of a data folder that was put back.</summary>
+    public bool HasCurrentSettings { get; set; }
+
     /// <summary>Reads the keys, the operator's notes and the settings. The result is empty if the folder does not exist.</summary>
     public static KeyFiles Read(string? folder)
     {

@@ -27,6 +27,9 @@ internal sealed class ProgressLog : IAsyncDisposable
         _latest = line;
     }
 
+    /// <summary>Prints no progress until the next report, so that a question stays the last line.</summary>
+    public void Pause() => _latest = null;
+
     public void Tell(string text) => _output.WriteLine(text);
 
     public void Warn(string text) => _output.WriteLine($"Warning: {text}");

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 using Walrus.Client.Files;
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
@@ -27,7 +28,12 @@ internal enum BackupParts
 
 /// <summary>The result of a restore: where each part was restored to, and where the replaced data was moved.</summary>
 internal sealed record RestoreResult(
-    BackupManifest Backup, int Keys, string? Ledger, string? Names, long UnpackedFiles, List<string> SetAside);
+    BackupManifest Backup, int Keys, string? Ledger, string? Names, long UnpackedFiles, List<string> SetAside)
+{
+    /// <summary>An archive of the state that the restore has replaced, or null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Replaced { get; init; }
+}
 
 /// <summary>The options of a restore.</summary>
 internal sealed record RestoreRequest(ServerOptions Options, TimeProvider Time, ProgressLog Progress)
@@ -40,6 +46,9 @@ internal sealed record RestoreRequest(ServerOptions Options, TimeProvider Time, 
     public bool DiscardsNewer { get; init; }
 
     public bool SkipsPackedFiles { get; init; }
+
+    /// <summary>Receives the plan before anything changes. If it returns false, the restore stops.</summary>
+    public Func<RestorePlan, Task<bool>> AgreeAsync { get; init; } = static _ => Task.FromResult(true);
 }
 
 /// <summary>The manifest, keys and genesis of an archive or a recovery copy.</summary>
@@ -48,7 +57,7 @@ internal sealed record RestoreContents(BackupManifest Manifest, BackupParts Part
 
 /// <summary>
 /// Restores an archive or a recovery copy into the configured stores. The data may have been saved from a different kind of store. Nothing
-/// changes until all checks have passed. Existing data is moved aside and never deleted.
+/// changes until all checks have passed and the plan is agreed. Existing data is moved aside and never deleted.
 /// </summary>
 internal abstract class Restore(RestoreRequest request, RestoreContents contents)
 {
@@ -75,11 +84,15 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     protected CatalogSummary? Existing { get; private set; }
 
     /// <summary>The existing data that a restore would replace.</summary>
-    private sealed record Obstacles(bool HasLedger, bool HasNames, List<string> OtherKeys);
+    private sealed record Obstacles(bool HasLedger, bool HasNames, List<string> OtherKeys)
+    {
+        public List<string> Descriptions { get; } = [];
+    }
 
     public static BackupException Refuse(string reason) => new($"{reason} Nothing was changed.");
 
-    public async Task<RestoreResult> RunAsync(CancellationToken cancellationToken)
+    /// <summary>Runs the restore. Returns null, without changing anything, if the plan is not agreed.</summary>
+    public async Task<RestoreResult?> RunAsync(CancellationToken cancellationToken)
     {
         CatalogBackup? catalog = S3Parts.OpenCatalog(Options);
         BackupParts parts = ChooseParts(catalog);
@@ -89,7 +102,15 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         SealedFounding? founding = await OpenFoundingAsync(cancellationToken);
         Obstacles obstacles = await CheckAsync(parts, catalog, cancellationToken);
         List<StoredCopy> newer = await CheckSourceAsync(parts, cancellationToken);
+        RestorePlan plan = await PlanAsync(parts, catalog, cancellationToken) with
+        {
+            Replaces = obstacles.Descriptions,
+            Variables = ServedBackups.ListVariables(Options, contents.Keys),
+        };
+        if (!await request.AgreeAsync(plan))
+            return null;
 
+        string? replaced = obstacles.HasLedger || obstacles.HasNames ? await ArchiveReplacedAsync(withLedger, cancellationToken) : null;
         int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys, withLedger) : 0;
         if (withLedger)
             await RestoreLedgerAsync(_store!, obstacles.HasLedger, newer, cancellationToken);
@@ -104,7 +125,10 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         // Servers refuse to start before this step, so no server runs with a partially restored backup.
         if (withLedger)
             await FinishAsync(cancellationToken);
-        return new RestoreResult(Manifest, keys, withLedger ? _store!.Place : null, withNames ? catalog!.Place : null, unpacked, _setAside);
+        return new RestoreResult(Manifest, keys, withLedger ? _store!.Place : null, withNames ? catalog!.Place : null, unpacked, _setAside)
+        {
+            Replaced = replaced,
+        };
     }
 
     /// <summary>
@@ -112,6 +136,9 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     /// because they conflict with the restored ledger.
     /// </summary>
     protected abstract Task<List<StoredCopy>> CheckSourceAsync(BackupParts parts, CancellationToken cancellationToken);
+
+    /// <summary>Describes the source, and what the restore will do to S3's objects.</summary>
+    protected abstract Task<RestorePlan> PlanAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken);
 
     protected abstract IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords();
 
@@ -135,6 +162,26 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         if (aside is not null)
             _setAside.Add(aside);
         return aside;
+    }
+
+    /// <summary>
+    /// Saves the existing state in an archive, so that an ordinary restore can put it back into any kind of store. That state may be
+    /// damaged, so a failure does not stop the restore.
+    /// </summary>
+    private async Task<string?> ArchiveReplacedAsync(bool withLedger, CancellationToken cancellationToken)
+    {
+        string file = Path.GetFullPath(Path.Combine(Options.DataFolder ?? ".", $"{Aside}.zip"));
+        try
+        {
+            Backup backup = new(Options, request.Time, Progress) { SkipsPackedFiles = true, SkipsLedger = !withLedger, IsAutomatic = true };
+            await backup.WriteAsync(file, cancellationToken);
+            return file;
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            Progress.Tell($"The existing data is moved aside, but no command can put it back. {ServerFailure.Explain(exception)}");
+            return null;
+        }
     }
 
     private async Task FinishAsync(CancellationToken cancellationToken)
@@ -191,7 +238,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
             await CheckTakeoverAsync(traces, parts, hasLedger, catalog, cancellationToken);
 
         Obstacles found = new(hasLedger, hasNames, parts.HasFlag(BackupParts.Keys) ? [.. contents.Keys.Keys.Where(IsOtherKey)] : []);
-        List<string> inTheWay = [.. found.OtherKeys.Select(key => $"a different {key} in {Options.KeysFolder}")];
+        List<string> inTheWay = found.Descriptions;
+        inTheWay.AddRange(found.OtherKeys.Select(key => $"a different {key} in {Options.KeysFolder}"));
         if (hasLedger)
             inTheWay.Add($"a ledger in {_store!.Place}");
         if (hasNames)
@@ -286,7 +334,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     }
 
     private bool IsOtherKey(string name) =>
-        name != ServedFolder.SettingsName
+        (name != ServedFolder.SettingsName || (request.Replaces && contents.Keys.HasCurrentSettings))
         && File.Exists(KeyFile(name)) && !File.ReadAllBytes(KeyFile(name)).SequenceEqual(contents.Keys[name]);
 
     private string KeyFile(string name) => Path.Combine(Options.KeysFolder!, name);

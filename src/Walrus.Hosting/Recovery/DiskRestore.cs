@@ -67,6 +67,11 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         return copies.PassedOver;
     }
 
+    // The names cannot be compared, because those of the copy build on a snapshot that only a running server can read.
+    protected override Task<RestorePlan> PlanAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken) =>
+        Task.FromResult(
+            new RestorePlan("the disks' recovery copy", Mark.Time, parts.HasFlag(BackupParts.Ledger), parts.HasFlag(BackupParts.Names)));
+
     /// <summary>
     /// Saves the S3 catalog changes from the recovery copy in a file, which the server imports at its next start. The changes cannot be
     /// applied now, because they build on a snapshot. That snapshot is stored in slivers, which cannot be read during a restore.

@@ -1,3 +1,4 @@
+using Walrus.Client.Files;
 using Walrus.Client.Text;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
@@ -22,6 +23,7 @@ internal static class RecoveredKeys
 
         List<KeyShare>[] disks = await Task.WhenAll(RecoveryFolder.List(options).Select(folder => ReadAsync(folder, network, progress)));
         KeyFiles keys = KeyShare.Combine(disks.SelectMany(static shares => shares));
+        keys.HasCurrentSettings = keys.ContainsKey(ServedFolder.SettingsName);
         keys.AddOlder(archive?.ReadKeys() ?? []);
         if (keys.Count > 0 || options is not { ClusterSecret: null, Seed: null } || KeyFiles.Read(options.KeysFolder).Count > 0)
             return keys;

@@ -142,6 +142,12 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         bool isPublic = !IPAddress.IsLoopback(options.S3Address) || !IPAddress.IsLoopback(options.DashboardAddress);
         if (isPublic && options.Tls is null)
             yield return "Other machines reach this server without TLS. Add --self-signed NAME, or --tls-cert and --tls-key.";
+        if (options.Served!.Settings.SpareRootKey is { } spare && options.S3Settings.RootKey == spare)
+        {
+            yield return "The root key was replaced with Walrus__S3AccessKey and Walrus__S3SecretKey, which are no longer set. The server "
+                + "uses a new root key until you set them again. `--forget s3-access-key` brings back its first one.";
+        }
+
         if (OpenGateway.Describe(options) is { } open)
             yield return open;
         if (options.Disks!.Count > options.Nodes)

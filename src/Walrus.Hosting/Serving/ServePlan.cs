@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.Files;
 using Walrus.Client.Text;
@@ -7,6 +8,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Tls;
+using Walrus.S3;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Serving;
@@ -45,7 +47,11 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (before is null)
             RequireNew(folder);
 
-        ServeSettings settings = new(ChooseDisks(folder, before), ChooseOptions(before)) { SelfSigned = ChooseCertificate(before) };
+        ServeSettings settings = new(ChooseDisks(folder, before), ChooseOptions(before))
+        {
+            SelfSigned = ChooseCertificate(before),
+            Variables = ListVariables(),
+        };
         ServerOptions options = Parse(folder, settings);
         RequireSingleServer(options, folder);
         if (options.DashboardOptions.SignIn is null && !IPAddress.IsLoopback(options.DashboardAddress))
@@ -54,9 +60,11 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             throw new OptionException("--self-signed and --tls-cert: give only one. `--forget self-signed` drops the server's own.");
 
         settings.Options[OptionTable.Nodes.Option.Name] = $"{options.Nodes}";
+        settings = settings with { SpareRootKey = ChooseSpareRootKey(before, isReplaced: options.S3Settings.RootKey is not null) };
         return options with
         {
             Disks = settings.Disks,
+            S3Settings = options.S3Settings with { RootKey = options.S3Settings.RootKey ?? settings.SpareRootKey },
             Tls = settings.SelfSigned is null ? options.Tls : new PemFiles(folder.CertificateFile, folder.CertificateKeyFile),
             Served = new ServedServer(folder, settings),
         };
@@ -196,6 +204,21 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         string[]? names = request.SelfSigned is { } text ? SelfSignedCertificate.ParseNames(text) : existing?.Names;
         return names is null ? null : SelfSignedCertificate.For(names, existing, time.GetUtcNow());
     }
+
+    /// <summary>Lists the settings that come from the environment. Call this before any others are added to the configuration.</summary>
+    private string[]? ListVariables()
+    {
+        IEnumerable<string> names =
+            from section in (string[])["ConnectionStrings", "Walrus"]
+            from setting in configuration.GetSection(section).AsEnumerable()
+            where setting.Value is not null
+            select setting.Key.Replace(":", "__", StringComparison.Ordinal);
+        return names.Order(StringComparer.Ordinal).ToArray() is [_, ..] found ? found : null;
+    }
+
+    private S3Credentials? ChooseSpareRootKey(ServeSettings? before, bool isReplaced) => isReplaced
+        ? before?.SpareRootKey ?? S3Credentials.FromRandom(RandomNumberGenerator.GetBytes(32))
+        : request.Forget.Contains(OptionTable.S3AccessKey.Option.Name) ? null : before?.SpareRootKey;
 
     private ServerOptions Parse(ServedFolder folder, ServeSettings settings)
     {

@@ -1,7 +1,9 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Walrus.Client.Files;
 using Walrus.Client.Text;
 using Walrus.Hosting.Options;
+using Walrus.S3;
 
 namespace Walrus.Hosting.Serving;
 
@@ -22,6 +24,17 @@ internal sealed record ServeSettings(string[] Disks, SortedDictionary<string, st
     /// certificate and applications still trust that server.
     /// </summary>
     public SelfSignedCertificate? SelfSigned { get; init; }
+
+    /// <summary>The names of the environment variables that configured the last start, so that a restore can list them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Variables { get; init; }
+
+    /// <summary>
+    /// The root key for a start that has lost the operator's own. It exists once the operator has replaced the derived key, which may have
+    /// leaked and must not work again.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public S3Credentials? SpareRootKey { get; init; }
 
     /// <summary>Returns the settings of a folder, or null if it has none.</summary>
     /// <exception cref="OptionException">The file is damaged.</exception>

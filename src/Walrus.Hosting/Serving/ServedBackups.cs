@@ -35,6 +35,14 @@ internal static class ServedBackups
         return isServed ? options with { DataFolder = ServedFolder.Default.Root, KeysFolder = ServedFolder.Default.KeysFolder } : options;
     }
 
+    /// <summary>Takes the list of disks from the settings on the disks, because a data folder that was put back may lack some.</summary>
+    public static async Task<ServerOptions> UseCurrentDisksAsync(ServerOptions options) =>
+        FindSettings(await ReadSharedKeysAsync(options)) is { } settings ? options with { Disks = settings.Disks } : options;
+
+    /// <summary>Lists the variables that the operator must set again, because the restore replaces a lost data folder.</summary>
+    public static string[] ListVariables(ServerOptions options, KeyFiles keys) =>
+        keys.HasCurrentSettings || FindStartCommand(options) is null ? FindSettings(keys)?.Variables ?? [] : [];
+
     /// <summary>
     /// Throws if a lost data folder is being restored without <c>--disks</c>. The option is required because the disks may hold a newer
     /// ledger than the backup.
@@ -60,7 +68,8 @@ internal static class ServedBackups
         if (!keys.TryGetValue(ServedFolder.SettingsName, out byte[]? saved))
             return;
         ServedFolder folder = new(options.DataFolder);
-        // Prefer the settings that the data folder already has, because the backup may list disks that are gone.
+
+        // Prefer the settings that the data folder still has, because a backup may list disks that are gone.
         if (options.KeysFolder == folder.KeysFolder && (ServeSettings.Find(folder) ?? ServeSettings.TryParse(saved)) is { } settings)
             (settings with { Disks = [.. options.Disks ?? settings.Disks] }).Save(folder);
     }
@@ -79,6 +88,9 @@ internal static class ServedBackups
         options.DataFolder is { } data && new ServedFolder(data) is var folder && ServeSettings.Find(folder) is { } settings
             ? $"walrus serve{new ServedServer(folder, settings).DataOption}"
             : null;
+
+    private static ServeSettings? FindSettings(KeyFiles keys) =>
+        keys.TryGetValue(ServedFolder.SettingsName, out byte[]? saved) ? ServeSettings.TryParse(saved) : null;
 
     private static bool MayUseDefault(ServerOptions options, IConfiguration configuration) =>
         options is { IsCluster: false, Ledger: null, Journal: StorageKind.Local, LedgerFolder: null, GenesisFile: null }

@@ -77,6 +77,10 @@ internal abstract class CatalogBackup
         return summary;
     });
 
+    /// <summary>Compares the catalog with the rows of a backup. Returns null if the catalog does not exist.</summary>
+    public Task<CatalogDifference?> CompareAsync(Stream backup, DateTimeOffset now) =>
+        ReadAsync((db, summary) => CatalogDifference.MeasureAsync(db, summary.Version, backup, now));
+
     /// <summary>Renames the catalog, so that a new one can replace it. Returns the new location.</summary>
     public abstract Task<string> MoveAsideAsync(string suffix);
 

@@ -15,6 +15,9 @@ internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
     /// <summary>The key for the outcome of the snapshot check that follows a restore.</summary>
     public const long SnapshotCheck = -2;
 
+    /// <summary>The key for <see cref="Catalog.DroppedLocks"/>, which ignores the stamp.</summary>
+    public const long DroppedLocks = -10;
+
     public const string Create = "CREATE TABLE progress (bucket bigint PRIMARY KEY, stamp bigint NOT NULL, document text NOT NULL)";
 
     public static void Forget(SqlSession db, long bucket) => db.Execute("DELETE FROM progress WHERE bucket = $1", bucket);

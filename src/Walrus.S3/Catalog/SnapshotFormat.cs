@@ -55,6 +55,7 @@ internal static class SnapshotFormat
         db.Execute("DELETE FROM change");
         bool lacksLocks = await LoadChainAsync(db, source, new RowCounter(progress));
         await db.RunScriptAsync(resume);
+        DroppedLocks.BeginSearch(db);
         if (lacksLocks)
             await db.RunScriptAsync(LockTable.AddMissingRows);
         if (await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion)

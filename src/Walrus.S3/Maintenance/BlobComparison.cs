@@ -64,8 +64,13 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
         if (page.Length == 0)
             return;
         List<ObjectId> known = await catalog.QueryAsync(db => db.ListBlobObjectsAsync(page[0].Id, page[^1].Id));
-        await RecordStraysAsync(page.OfType<BlobObject>().ExceptBy(known, static blob => blob.Id), cancellationToken);
+        BlobObject[] strays = [.. page.OfType<BlobObject>().ExceptBy(known, static blob => blob.Id)];
+        if (strays.Where(HasLockRecords).Select(static blob => blob.Id).ToArray() is [_, ..] records)
+            await catalog.WriteAsync(db => DroppedLocks.AddAsync(db, records), cancellationToken);
+        await RecordStraysAsync(strays, cancellationToken);
     }
+
+    private static bool HasLockRecords(BlobObject blob) => blob.Attributes?.Find(RecordHistory.Attribute) is not null;
 
     private bool IsRight(BlobRow row) => row.State == BlobState.Kept && account.FindHeld(row.Object)?.End.Value == row.EndEpoch;
 

@@ -18,7 +18,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed class LockedRestore(
     S3Setup setup, CatalogDatabase catalog, SnapshotRestore snapshotRestore, ILedgerJournal journal, BlobAccount account,
-    BlobNetwork network, PermanentBlobs permanent, LockTerms terms, VersionLocker locker, NetworkClock clock)
+    BlobNetwork network, PermanentBlobs permanent, LockTerms terms, VersionLocker locker, S3Health health, NetworkClock clock)
 {
     private const int MaxLines = 100;
 
@@ -55,6 +55,9 @@ internal sealed class LockedRestore(
 
         List<(FoundVersion Found, ObjectSummary Version)> restored = await AddAllAsync(found, key, search.Problems, cancellationToken);
         string? failure = await SecureAllAsync(restored.Select(static added => added.Version.Id), cancellationToken);
+        if (order.OldKey is null && search.Problems is [])
+            await catalog.WriteAsync(DroppedLocks.Forget, cancellationToken);
+        await health.MeasureAsync();
         IEnumerable<string> renamed =
             from added in restored
             let record = added.Found.Record

@@ -130,6 +130,8 @@ internal sealed partial class Reconciler(
             await comparison.FindStraysAsync(objects, cancellationToken);
             if (objects.Length < PageSize)
             {
+                if (progress.UrgentAudits == 1)
+                    await catalog.WriteAsync(DroppedLocks.EndSearchAsync, cancellationToken);
                 (progress.Row, progress.Object) = (0, null);
                 progress.UrgentAudits = Math.Max(progress.UrgentAudits - 1, 0);
                 break;

@@ -60,12 +60,21 @@ internal sealed partial class S3Health(
 
         double funded = account.EpochsCovered(usage.Units) ?? double.PositiveInfinity;
         metrics.RecordAccount(funded, account.EpochDuration, unsaved, usage.PendingFiles);
-        registry.Report(Lost, usage.LostBlobs == 0 ? null
-            : $"The ledger lacks {usage.LostBlobs} of the blobs that S3 objects need. 'walrus s3 verify' lists their keys.");
+        registry.Report(Lost, await DescribeLossAsync(usage.LostBlobs));
         registry.Report(LowFunds, !lacksFunds ? null
             : $"The S3 account cannot keep its objects for {FundsWarning.Days} more days, and stores stop at "
             + $"{StoreBudget.FundedTime.Days}. {refill.Obstacle} Fund it: {account.FundingCommand}".TrimStart());
         registry.Report(Full, isInUse ? await DescribeFullNetworkAsync() : null);
+    }
+
+    private async Task<string?> DescribeLossAsync(long lostBlobs)
+    {
+        List<string> losses = [];
+        if (lostBlobs > 0)
+            losses.Add($"The ledger lacks {lostBlobs} of the blobs that S3 objects need. 'walrus s3 verify' lists their keys.");
+        if ((await catalog.ReadAsync(DroppedLocks.ListAsync)).Exists(account.Holds))
+            losses.Add("The restored names lack versions that were locked in compliance mode. 'walrus s3 restore --locked' adds them.");
+        return losses is [] ? null : string.Join(' ', losses);
     }
 
     private async Task<string?> DescribeFullNetworkAsync()

@@ -55,9 +55,11 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
     }
 
     /// <summary>Starts a server as <c>walrus serve</c> does.</summary>
-    public static Task<HostedServer> ServeAsync(ServeRequest request, IDiskHardware hardware)
+    public static Task<HostedServer> ServeAsync(ServeRequest request, IDiskHardware hardware, Dictionary<string, string>? settings = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        foreach ((string key, string value) in settings ?? [])
+            builder.Configuration[key] = value;
         ServerOptions options = new ServePlan(request, builder.Configuration, TimeProvider.System).Make();
         options.Served!.PrepareFolder();
         return StartAsync(builder, options with { Hardware = hardware }, replace: null, time: null);

@@ -26,6 +26,9 @@ internal sealed class BackupNetwork : IAsyncDisposable
 
     public Dictionary<string, string> Environment { get; } = [];
 
+    /// <summary>What the operator types when a command asks. If it is null, there is no terminal.</summary>
+    public string? Answer { get; set; }
+
     public HttpClient Gateway => _server!.Gateway;
 
     public IServiceProvider Services => _server!.Services;
@@ -65,7 +68,10 @@ internal sealed class BackupNetwork : IAsyncDisposable
         using StringWriter output = new(), error = new();
         Dictionary<string, string?> settings = Environment.ToDictionary(
             static pair => pair.Key.Replace("__", ":", StringComparison.Ordinal), static string? (pair) => pair.Value);
-        BackupCommands commands = new(output, error, () => new ConfigurationBuilder().AddInMemoryCollection(settings));
+        BackupCommands commands = new(output, error, () => new ConfigurationBuilder().AddInMemoryCollection(settings))
+        {
+            ReadAnswer = Answer is { } answer ? () => answer : null,
+        };
         int code = await commands.InvokeAsync([command, PathOf(archive), .. Arguments, .. more]);
         return new CommandRun(code, output.ToString(), error.ToString());
     }
