@@ -13,6 +13,7 @@ internal static class Versions
         ("CHANGELOG.md", @"(?s)\A# Changelog\s+(?:## Unreleased\s.*?\n)?## (\S+)"),
         ("aspire-manifest.json", @"""walrus-server:([^""]+)"""),
         ("deploy/helm/walrus/Chart.yaml", @"(?m)^(?:version|appVersion): (\S+)"),
+        ("deploy/compose.yaml", @"image: walrus-server:(\S+)"),
         ("deploy/kubernetes/kustomization.yaml", @"newTag: (\S+)"),
     ];
 

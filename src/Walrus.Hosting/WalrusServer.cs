@@ -6,6 +6,7 @@ using Walrus.Core.Buffers;
 using Walrus.Core.Platforms;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Outlook;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Clusters;
@@ -221,6 +222,8 @@ public static class WalrusServer
                 new SocketGatewayListener(new(options.Bind, options.GatewayPort)) { Tls = gatewayTls });
         if (OpenGateway.Describe(options) is { } warning)
             builder.Services.AddSingleton(new ProcessWarnings([warning]));
+        if (options.Served is { Settings.FoundedBy: null })
+            builder.Services.AddSingleton<IOutlookSource>(new OlderDefaults(options));
         builder.AddWalrus(process.Parts);
     }
 

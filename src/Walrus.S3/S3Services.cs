@@ -49,6 +49,7 @@ internal static class S3Services
         services.AddSingleton<S3Outlook>().AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<S3Outlook>());
         services.AddSingleton<BucketMonitor>();
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BucketMonitor>());
+        services.AddSingleton<KeyMonitor>().AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<KeyMonitor>());
         services.AddSingleton<BlobExpiryOutlook>().AddSingleton<RescueRenewals>().AddSingleton<DiskRelief>().AddSingleton<RestoreCheck>();
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BlobExpiryOutlook>());
         services.AddSingleton<BlobRenewals>().AddJob<RenewalDriver>().AddJob<MaintenanceDriver>();
@@ -68,6 +69,9 @@ internal static class S3Services
         services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>().AddSingleton<MinioProbes>();
         services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>().AddSingleton<LockEndpoints>();
         services.AddSingleton<ManagementEndpoints>().AddSingleton<RequestBudget>().AddSingleton<RequestAccess>();
+        services.AddSingleton<MisplacedBuckets>().AddSingleton<RequestLog>();
+        if (setup.Settings.RequestLog is not null)
+            services.AddJob<RequestLog>();
         services.AddSingleton<NotificationEndpoints>().AddSingleton<KeyEndpoints>();
         services.AddSingleton<StatusEndpoint>().AddSingleton<WebsiteEndpoint>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
     }

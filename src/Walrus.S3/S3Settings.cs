@@ -43,6 +43,12 @@ public sealed record S3Settings
     /// <summary>The targets to which buckets may send their events.</summary>
     internal IReadOnlyCollection<Webhook> Webhooks { get; init; } = [];
 
+    /// <summary>Whether the public grants in the ACLs of objects have no effect outside public buckets.</summary>
+    internal bool IgnoresPublicAcls { get; init; }
+
+    /// <summary>The file that gets one line for each request, or null.</summary>
+    internal string? RequestLog { get; init; }
+
     internal NotificationLimits Notifications { get; init; } = new();
 }
 
@@ -120,6 +126,9 @@ internal sealed class S3Setup
     /// The maximum total size of small files in the database. Beyond it, files are stored on the network before they are acknowledged.
     /// </summary>
     public long MaxPendingBytes { get; set; } = 1L << 30;
+
+    /// <summary>The host names under which clients are known to reach the endpoint itself, from its URL and its certificate.</summary>
+    public IReadOnlyList<string> EndpointNames { get; set; } = [];
 
     public S3Credentials RootKey => field ??= Settings.RootKey ?? Key.DeriveRootKey();
 }

@@ -87,6 +87,31 @@ public sealed class ComposeTests : IAsyncDisposable
     }
 
     [Fact]
+    [Needs(Tool.Shell)]
+    public async Task The_single_service_becomes_healthy_with_an_empty_volume()
+    {
+        File.Copy(Path.Combine(Repository.Root, "deploy", "compose.yaml"), In("docker-compose.yaml"));
+        await RequireAsync(["docker-compose", "config", "--quiet"]);
+        JsonNode service = JsonSerializer.SerializeToNode(
+            new Deserializer().Deserialize(await File.ReadAllTextAsync(In("docker-compose.yaml"))))!["services"]!["walrus"]!;
+        int port = FreePorts.Take(7);
+        string[] check = [.. Texts(service["healthcheck"]!["test"])[1..].Select(word => word.Replace("31415", $"{port}"))];
+        Assert.NotEqual(0, (await RunAsync(check)).ExitCode);
+
+        string disk = Path.GetRelativePath(Environment.CurrentDirectory, In("objects"));
+        string[] command =
+        [
+            .. Texts(service["command"]).Select(word => word == "./objects" ? disk : word), "--data", In("data"), "--bind", "127.0.0.1",
+            "--gateway-port", $"{port}", "--dashboard-port", $"{port + 1}", "--s3-port", $"{port + 2}", "--node-base-port", $"{port + 3}",
+        ];
+        _servers.Add(await ServerProcessHandle.StartAsync(command, new Dictionary<string, string>()));
+
+        await RequireAsync(check);
+        await new S3Probe(In("data")).SendAsync(HttpMethod.Put, "/photos");
+        Assert.NotEmpty(Directory.GetDirectories(In("objects")));
+    }
+
+    [Fact]
     [Suite(Suite.Deployments)]
     [Needs(Tool.Postgres, Tool.Shell)]
     public async Task The_published_commands_and_health_checks_work_with_empty_volumes()

@@ -14,6 +14,9 @@ public enum Tool
     /// <summary>ext4 file systems on loop devices. A test that requires these must also require <see cref="Root"/>.</summary>
     Ext4,
 
+    /// <summary>XFS file systems on loop devices. The test runs as root.</summary>
+    Xfs,
+
     /// <summary>Hosts in network namespaces. The test runs as root.</summary>
     Hosts,
 

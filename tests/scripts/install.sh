@@ -36,6 +36,7 @@ packages_of() {
     Registry) echo /usr/bin/docker-registry=docker-registry ;;
     Shellcheck) echo /usr/bin/shellcheck=shellcheck ;;
     Systemd) echo /usr/bin/systemd-analyze=systemd ;;
+    Xfs) echo /usr/sbin/mkfs.xfs=xfsprogs /usr/sbin/losetup=mount ;;
     Tcpdump) echo /usr/bin/tcpdump=tcpdump ;;
     Anvil | Aspire | Azurite | Datasets | Frameworks | Hardhat | Helm | Kubernetes | Node | OpenIdProvider | Root | TypeScript | Vite) ;;
     *) fail "tests/scripts/install.sh does not know the tool $1." ;;

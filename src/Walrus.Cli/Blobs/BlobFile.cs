@@ -37,7 +37,8 @@ internal sealed class BlobFile : IDisposable
 
         if (Directory.Exists(path))
             throw new CommandFailedException(
-                $"'{path}' is a folder.", "Choose a file. To store all files of a folder as one blob, use `walrus store-quilt --paths`.");
+                $"'{path}' is a folder.",
+                "Choose a file. To store a folder with its paths, use `walrus publish`. For one blob, use `walrus store-quilt --paths`.");
         FileStream file = OpenExisting(path);
         if (file.CanSeek && HasLength(file))
             return new BlobFile(file);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Core.Platforms;
 
 namespace Walrus.Cli.Development;
 
@@ -40,6 +41,7 @@ internal sealed class ForwardedCommand(CommandConsole console, Command command, 
             throw new CommandFailedException($"There is no file '{server}'.", "Correct --server.");
 
         using Interruption interruption = new();
+        using IDisposable? hangUp = SharesTerminal ? null : HangUp.KeepServiceRunning();
         using ServerRun run = new(server, arguments, stopsIfOrphaned: !SharesTerminal || console.ReadAnswer is null);
         using CancellationTokenRegistration stop = interruption.Token.Register(run.Stop);
         foreach (string line in run.Lines())

@@ -11,7 +11,7 @@ namespace Walrus.Cli.S3;
 /// <summary>Implements <c>walrus s3 key</c>.</summary>
 internal sealed class KeyCommand(CommandConsole console)
 {
-    private const string StandardInput = "-";
+    private const string StandardInput = "-", None = "none", Never = "never";
 
     private readonly Option<string> _name = CreateOption("--name", "NAME", "A label, such as the application's name.");
 
@@ -29,8 +29,9 @@ internal sealed class KeyCommand(CommandConsole console)
     private readonly Option<string> _policy = CreateOption("--policy", "FILE", "Limit the key to what this JSON policy allows.");
 
     private readonly Option<string> _expires =
-        CreateOption("--expires", "WHEN", "End of the key: a duration such as 90d, or a time. UTC unless it has an offset.")
-            .Accept(static text => ParseEnd(text, DateTimeOffset.UnixEpoch) is not null, "a duration such as 90d, or 2030-01-31T12:00:00Z");
+        CreateOption("--expires", "WHEN", "End of the key: a duration such as 90d, a time, or never. UTC unless it has an offset.").Accept(
+            static text => text == Never || ParseEnd(text, DateTimeOffset.UnixEpoch) is not null,
+            "a duration such as 90d, 3mo (months) or 3m (minutes), or 2030-01-31T12:00:00Z");
 
     private readonly Option<string> _accessKey = CreateOption("--access-key", "ID", "The key's id; generated if not given.");
 
@@ -40,6 +41,7 @@ internal sealed class KeyCommand(CommandConsole console)
     public static Command Create(CommandConsole console) => new("key", "Manages access keys. Needs the root key.")
     {
         new KeyCommand(console).CreateKey(),
+        new KeyCommand(console).SetKey(),
         new Command("list", "Lists the keys, without their secrets.")
             .Calls(console, async (s3, _, stop) => Describe(await s3.ListKeysAsync(stop), console.Clock.GetUtcNow())),
         DeleteKey(console),
@@ -55,7 +57,8 @@ internal sealed class KeyCommand(CommandConsole console)
     /// </summary>
     private static DateTimeOffset? ParseEnd(string text, DateTimeOffset now)
     {
-        if (Quantity.TryParseDuration(text, out TimeSpan duration))
+        // Other tools read "3M" as three months.
+        if (!text.EndsWith('M') && Quantity.TryParseDuration(text, out TimeSpan duration))
             return duration < DateTimeOffset.MaxValue - now ? now + duration : DateTimeOffset.MaxValue;
         bool isTime = DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time);
         return isTime && text is [_, _, _, _, '-', ..] ? time.ToUniversalTime() : null;
@@ -63,12 +66,12 @@ internal sealed class KeyCommand(CommandConsole console)
 
     private static Report Describe(S3KeyBody[] keys, DateTimeOffset now)
     {
-        TextTable table = new("ACCESS KEY", "USER", "RIGHTS", "CREATED", "NAME", "EXPIRES");
+        TextTable table = new("ACCESS KEY", "USER", "RIGHTS", "CREATED", "NAME", "EXPIRES", "LAST USED");
         foreach (S3KeyBody key in keys)
         {
             string created = key.Created is { } time ? HumanText.Time(time) : key.IsDeclared ? "declared" : "";
             string end = key.Expires is { } expires ? HumanText.Time(expires) + (key.HasExpired(now) ? " (expired)" : "") : "";
-            table.Add(key.AccessKey, key.User, key.Rights(), created, key.Name ?? "", end);
+            table.Add(key.AccessKey, key.User, key.Rights(), created, key.Name ?? "", end, key.LastUsed is { } used ? HumanText.Time(used) : "");
         }
 
         return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, keys, S3Json.Default.S3KeyBodyArray));
@@ -96,12 +99,35 @@ internal sealed class KeyCommand(CommandConsole console)
             parsed.GetResult(_buckets) is null ? null : parsed.GetValue(_buckets), parsed.Has(_readOnly), ReadFile(parsed, _policy),
             parsed.GetValue(_expires) is { } end ? ParseEnd(end, console.Clock.GetUtcNow()) : null);
         S3KeyBody key = await s3.CreateKeyAsync(order, cancellationToken);
-        foreach (string warning in key.Warnings ?? [])
-            await console.Error.WriteLineAsync($"warning: {warning.Visible()}");
 
         // Do not print a secret that the user supplied, because the output often ends up in a log.
-        if (order.SecretKey is not null)
-            key = key with { SecretKey = null };
+        return await ReportAsync(order.SecretKey is null ? key : key with { SecretKey = null });
+    }
+
+    private Command SetKey()
+    {
+        Argument<string> id = new("ACCESS_KEY") { Description = "The key, as `walrus s3 key list` shows it." };
+        _policy.Description = "Replace the key's policy with this JSON file, or remove it with none.";
+        Command command = new("set", "Changes a key's name, policy or end. Its secret stays.") { id, _name, _policy, _expires };
+        command.Validators.Add(result =>
+        {
+            if (new[] { _name, _policy, _expires }.All(option => result.GetResult(option) is null))
+                result.AddError("Give --name, --policy or --expires.");
+        });
+        return command.Calls(console, async (s3, parsed, cancellationToken) =>
+        {
+            (string? end, bool removesPolicy) = (parsed.GetValue(_expires), parsed.GetValue(_policy) == None);
+            S3KeyChange change = new(
+                parsed.GetValue(_name), removesPolicy ? null : ReadFile(parsed, _policy),
+                end is null ? null : ParseEnd(end, console.Clock.GetUtcNow()), removesPolicy, end == Never);
+            return await ReportAsync(await s3.ChangeKeyAsync(parsed.GetRequiredValue(id), change, cancellationToken));
+        });
+    }
+
+    private async Task<IReport> ReportAsync(S3KeyBody key)
+    {
+        foreach (string warning in key.Warnings ?? [])
+            await console.Error.WriteLineAsync($"warning: {warning.Visible()}");
         FieldReport text = new FieldReport().Add("access key", key.AccessKey).Add("secret key", key.SecretKey).Add("name", key.Name)
             .Add("user", key.User).Add("rights", key.Rights()).Add("expires", key.Expires is { } expires ? HumanText.Time(expires) : null);
         return new Report(text.WriteText, json => JsonSerializer.Serialize(json, key, S3Json.Default.S3KeyBody));

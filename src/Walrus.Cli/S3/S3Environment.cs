@@ -60,11 +60,11 @@ internal sealed class S3Environment
         .. TrustedAuthorities,
     ];
 
-    // The Walrus CLI and Go tools read SSL_CERT_FILE, while the AWS CLI and boto3 read REQUESTS_CA_BUNDLE. AWS_CA_BUNDLE is not used,
-    // because it breaks older versions of rclone.
-    private (string, string)[] TrustedAuthorities =>
+    // The Walrus CLI and Go tools read SSL_CERT_FILE, while the AWS CLI and boto3 read REQUESTS_CA_BUNDLE. AWS_CA_BUNDLE breaks older
+    // versions of rclone, so it is set only if it already is. It would then override the other two.
+    private (string, string)[] TrustedAuthorities => field ??=
         _endpoint.Scheme != Uri.UriSchemeHttps ? []
-        : SelfSigned is not null ? [("SSL_CERT_FILE", SelfSigned), ("REQUESTS_CA_BUNDLE", SelfSigned)]
+        : SelfSigned is not null ? Trust(SelfSigned)
         : Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { Length: > 0 } file ? [("REQUESTS_CA_BUNDLE", Path.GetFullPath(file))]
         : [];
 
@@ -106,6 +106,14 @@ internal sealed class S3Environment
 
     /// <summary>Quotes a string as one literal word for a POSIX shell.</summary>
     public static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private static (string, string)[] Trust(string certificate)
+    {
+        string own = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
+        string bundle = TrustBundle.Write(certificate, Path.GetFullPath(Path.Combine(own, "walrus")), Environment.GetEnvironmentVariable);
+        (string, string)[] variables = [("SSL_CERT_FILE", bundle), ("REQUESTS_CA_BUNDLE", bundle)];
+        return Environment.GetEnvironmentVariable("AWS_CA_BUNDLE") is null ? variables : [.. variables, ("AWS_CA_BUNDLE", bundle)];
+    }
 
     // Quotes a string for PowerShell and escapes all non-ASCII characters. PowerShell ends a string at typographic quotes, and may decode
     // the output in another code page.

@@ -18,7 +18,7 @@ internal static class StatusReports
         {
             string cost = string.Create(CultureInfo.InvariantCulture, $"{(decimal)bucket.CostPerEpoch / HumanText.FrostPerWal:F9} WAL");
             table.Add(
-                bucket.Name, bucket.Owner, bucket.IsPublic ? "public" : "private", $"{bucket.Blobs}", $"{bucket.WaitingFiles}", cost,
+                bucket.Name, bucket.Owner, bucket.DescribeAccess(), $"{bucket.Blobs}", $"{bucket.WaitingFiles}", cost,
                 bucket.Space is { ConvertingBytes: > 0 } space ? $"{bucket.Encoding} ({PercentDone(space)} %)" : bucket.Encoding ?? "full",
                 Count(bucket.Size?.Objects, bucket.Size?.Bytes), Count(bucket.Size?.OldVersions, bucket.Size?.OldBytes),
                 Count(bucket.OpenUploads, bucket.UploadBytes), Size(bucket.Space?.ChargedBytes));

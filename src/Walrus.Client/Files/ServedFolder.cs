@@ -43,6 +43,9 @@ internal sealed record ServedFolder(string Root)
     /// <summary>The self-signed certificate, if the server has one.</summary>
     public string CertificateFile => Path.Combine(Root, "tls", "cert.pem");
 
+    /// <summary>The authority that has signed it. A certificate from release 1.4 has none.</summary>
+    public string AuthorityFile => Path.Combine(Root, "tls", "authority.pem");
+
     public string CertificateKeyFile => Path.Combine(Root, "tls", "key.pem");
 
     public bool HasSettings => File.Exists(SettingsFile);

@@ -7,7 +7,7 @@ namespace Walrus.Client.Json;
 /// <summary>A forecast for one resource that can run out, with the recommended action.</summary>
 internal sealed record OutlookBody(
     [Description("disk, capacity, account, gas, renewals, site, collection, endowment, challenge, repair, handover, webhook, "
-        + "backup, quota, redundancy or process.")]
+        + "backup, quota, key, setting, redundancy or process.")]
     string Kind,
     string Name,
     string Title,
@@ -44,7 +44,7 @@ internal sealed record OutlookBody(
         {
             Disk => ("will be full", "is full"),
             "renewals" => ("are behind: the first blob expires", "are behind: blobs have expired"),
-            _ when IsContent() => ("expires", "has expired"),
+            _ when IsContent() || Kind == "key" => ("expires", "has expired"),
             _ => ("runs out", "has run out"),
         };
         return SecondsLeft switch

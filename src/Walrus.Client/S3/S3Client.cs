@@ -73,6 +73,13 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return ReadJson(body, S3Json.Default.S3KeyBody, static key => key.SecretKey is not null);
     }
 
+    public async Task<S3KeyBody> ChangeKeyAsync(string id, S3KeyChange change, CancellationToken cancellationToken)
+    {
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(change, S3Json.Default.S3KeyChange);
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Patch, $"/_walrus/keys/{RequireKeyId(id)}", body: body);
+        return ReadJson(await SendAsync(request, RequestTimeout, cancellationToken), S3Json.Default.S3KeyBody, key => key.AccessKey == id);
+    }
+
     public async Task DeleteKeyAsync(string id, CancellationToken cancellationToken) =>
         RequireEmpty(await SendAsync(HttpMethod.Delete, $"/_walrus/keys/{RequireKeyId(id)}", [], cancellationToken));
 

@@ -132,6 +132,10 @@ internal sealed record S3BucketBody(
     string Name, string Owner, bool IsPublic, DateTimeOffset Created, long Blobs, ulong CostPerEpoch, long WaitingFiles,
     long? QuotaBytes = null, long? UsedBytes = null)
 {
+    /// <summary>Whether the ACL of an object makes that object public.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasPublicObjects { get; init; }
+
     /// <summary>Either <c>compact</c> or <c>full</c>. Servers before release 1.3 send none of these properties.</summary>
     public string? Encoding { get; init; }
 
@@ -143,6 +147,8 @@ internal sealed record S3BucketBody(
 
     /// <summary>The bucket's blobs, or null until every process of the cluster has been upgraded.</summary>
     public S3SpaceBody? Space { get; init; }
+
+    public string DescribeAccess() => IsPublic ? "public" : HasPublicObjects ? "partly public" : "private";
 }
 
 /// <summary>The response to <c>GET /bucket?walrus</c>. <c>OldVersions</c> includes delete markers.</summary>
@@ -239,6 +245,7 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSerializable(typeof(S3PlacementBody))]
 [JsonSerializable(typeof(S3SnapshotBody))]
 [JsonSerializable(typeof(S3RestoreBody))]
+[JsonSerializable(typeof(S3KeyChange))]
 [JsonSerializable(typeof(S3LockedRestoreOrder))]
 [JsonSerializable(typeof(S3LockedRestoreBody))]
 [JsonSerializable(typeof(S3ReceiptBody))]

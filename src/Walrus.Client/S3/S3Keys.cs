@@ -22,11 +22,14 @@ internal sealed record S3KeyBody(
 
     public DateTimeOffset? Expires { get; init; }
 
+    /// <summary>When the key last signed a request. This may be up to an hour too early.</summary>
+    public DateTimeOffset? LastUsed { get; init; }
+
     /// <summary>Whether the key is in the server's configuration, and therefore cannot be deleted.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDeclared { get; init; }
 
-    /// <summary>Warnings that parts of the policy have no effect. Only the response that creates the key includes them.</summary>
+    /// <summary>Warnings that parts of the key have no effect. Only a response that creates or changes the key includes them.</summary>
     public string[]? Warnings { get; init; }
 
     public bool Includes(string bucket) => Bucket is null || Bucket == bucket || Buckets?.Contains(bucket) == true;
@@ -44,6 +47,19 @@ internal sealed record S3KeyBody(
         string buckets = string.Join(", ", Buckets ?? [Bucket ?? "its user's buckets"]);
         return $"{(ReadOnly ? "reads" : "reads and writes")} {buckets}{(Policy is null ? "" : ", within its policy")}";
     }
+}
+
+/// <summary>The body of <c>PATCH /_walrus/keys/ID</c>. A property that is not set stays as it is.</summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+internal sealed record S3KeyChange(
+    string? Name = null, string? Policy = null, DateTimeOffset? Expires = null, bool RemovesPolicy = false, bool NeverExpires = false)
+{
+    public S3KeyOrder ApplyTo(S3KeyOrder key) => key with
+    {
+        Name = Name ?? key.Name,
+        Policy = RemovesPolicy ? null : Policy ?? key.Policy,
+        Expires = NeverExpires ? null : Expires ?? key.Expires,
+    };
 }
 
 /// <summary>

@@ -3,31 +3,42 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
+using Walrus.ServiceDefaults;
 
 namespace Walrus.Gateway.Authentication;
 
-/// <summary>Authorizes store requests by their upload token (HTTP API 6).</summary>
-internal sealed class TokenGate(TokenOptions options, TimeProvider time)
+/// <summary>Authorizes store requests by their upload token or by their sender. See docs/spec/http-api.md, chapter 6.</summary>
+internal sealed class TokenGate(GatewaySettings settings, TimeProvider time)
 {
     private const ulong LeewaySeconds = 60;
 
     private readonly UsedTokens _used = new();
 
     /// <summary>Validates and reserves the request's token. Disposing the result releases the token unless it has been spent.</summary>
-    /// <exception cref="RefusalException">The token is missing or was rejected.</exception>
-    public AdmittedToken Admit(HttpRequest request)
+    /// <returns>The token, or null if the gateway requires none.</returns>
+    /// <exception cref="RefusalException">The token is missing or was rejected, or the sender may not store.</exception>
+    public AdmittedToken? Admit(HttpRequest request)
     {
+        if (settings.PaysOnlyForOwner && !ServerOwner.Sent(request))
+        {
+            throw Refusals.Token(
+                "OWNER_ONLY", "this gateway pays only for the server's own user; see --open-gateway and --jwt-decode-secret",
+                ErrorStatus.PermissionDenied);
+        }
+
+        if (settings.Tokens is not { } options)
+            return null;
         if (!AuthenticationHeaderValue.TryParse(request.Headers.Authorization, out AuthenticationHeaderValue? header)
             || !string.Equals(header.Scheme, "Bearer", StringComparison.OrdinalIgnoreCase) || string.IsNullOrEmpty(header.Parameter))
             throw RefusalException.Malformed("this publisher requires a token: Authorization: Bearer <JWT>");
         UploadToken token = UploadToken.Parse(header.Parameter, options.Key);
         ulong now = (ulong)time.GetUtcNow().ToUnixTimeSeconds();
-        CheckTimes(token, now);
+        CheckTimes(token, options, now);
         _used.Take(token.Id, token.Expiry + LeewaySeconds, now);
         return new AdmittedToken(token, options.VerifiesUpload, _used);
     }
 
-    private void CheckTimes(UploadToken token, ulong now)
+    private static void CheckTimes(UploadToken token, TokenOptions options, ulong now)
     {
         if (token.Expiry > long.MaxValue || token.IssuedAt > token.Expiry)
             throw Refusals.Token("INVALID_TIMESTAMP", "the token's exp and iat are invalid");

@@ -43,6 +43,9 @@ public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListene
     /// <summary>The TLS settings, or null for cleartext.</summary>
     internal ListenerTls? Tls { get; init; }
 
+    /// <summary>Whether a client that offers both HTTP/1.1 and HTTP/2 gets HTTP/1.1.</summary>
+    internal bool PrefersHttp1 { get; init; }
+
     /// <inheritdoc/>
     public void Configure(IWebHostBuilder web) => web.ConfigureKestrel(kestrel =>
     {
@@ -53,7 +56,7 @@ public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListene
         kestrel.ResponseHeaderEncodingSelector = static _ => Encoding.UTF8;
         // Uploads may be slow or pause. A separate option limits the length of a pause.
         kestrel.Limits.MinRequestBodyDataRate = null;
-        kestrel.ListenOnSocket(endpoint, Tls is null ? null : Tls.Use);
+        kestrel.ListenOnSocket(endpoint, Tls is null ? null : listener => Tls.Use(listener, PrefersHttp1));
     });
 }
 

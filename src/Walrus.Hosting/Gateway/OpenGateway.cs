@@ -13,6 +13,8 @@ internal static class OpenGateway
         // Without a key, the gateway cannot verify who issued a token. Tokens therefore restrict access only if a key is configured.
         if (options.Dev || !options.Roles.HasFlag(ServerRoles.Gateway) || options.Tokens?.Key is not null)
             return null;
+        if (options.GatewaySettings.PaysOnlyForOwner)
+            return null;
 
         bool hasProxy = options.DashboardOptions.Gateway is not null
             || (!options.HasPrivateGateway && options.GatewaySettings.Proxies != TrustedProxies.None);

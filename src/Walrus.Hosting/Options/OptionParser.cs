@@ -144,7 +144,9 @@ internal sealed class OptionParser(IConfiguration configuration)
 
     private S3Settings ReadS3() => new()
     {
-        Domains = Get(OptionTable.S3Domain),
+        Domains = ReadS3Domains(),
+        IgnoresPublicAcls = Get(OptionTable.S3IgnorePublicAcls),
+        RequestLog = Get(OptionTable.S3RequestLog) is { } file ? Path.GetFullPath(file) : null,
         Region = Get(OptionTable.S3Region),
         Buckets = Get(OptionTable.S3Buckets) ?? [],
         Keys = DeclaredKeyOptions.Read(configuration),
@@ -159,6 +161,14 @@ internal sealed class OptionParser(IConfiguration configuration)
             _ => throw new OptionException("--s3-access-key and --s3-secret-key: give both, or neither."),
         },
     };
+
+    /// <summary>Adds the endpoint's own name if it is below one of the domains, where it would be taken for a bucket.</summary>
+    private IReadOnlyList<string> ReadS3Domains()
+    {
+        IReadOnlyList<string> domains = Get(OptionTable.S3Domain);
+        string? own = Get(OptionTable.S3Url)?.IdnHost;
+        return domains.Any(domain => own?.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase) == true) ? [.. domains, own!] : domains;
+    }
 
     private GatewaySettings ReadGateway() => new()
     {
@@ -183,6 +193,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             SendsAllQuiltTags = Get(OptionTable.AllowQuiltTags),
         },
         Tokens = ReadTokens(),
+        IsOpen = Get(OptionTable.OpenGateway),
         Proxies = Get(OptionTable.Proxies) ?? TrustedProxies.None,
         Sites = ReadSiteHosts(),
         BurnsAfterStore = Get(OptionTable.BurnAfterStore),

@@ -206,6 +206,9 @@ internal static class OptionTable
     public static readonly TypedOption<bool> AllowQuiltTags = Add(
         "allow-quilt-patch-tags-in-response", Flag, GatewayDefaults.Reading.SendsAllQuiltTags,
         "all tags of files in quilts become response headers");
+    public static readonly TypedOption<bool?> OpenGateway = Optional(
+        "open-gateway", Flag, "true; false for a new `walrus serve`",
+        "without --jwt-decode-secret, pay for everybody's stores; false: only for those of the server's own user and root").AsGuard();
     public static readonly TypedOption<string?> JwtDecodeSecret = Optional(
         "jwt-decode-secret", Text with { IsSecret = true }, "none",
         "stores need a token that is signed with this key: a string, 0x-prefixed hex, or a DER public key in hex").AsGuard();
@@ -274,6 +277,11 @@ internal static class OptionTable
         "s3-minio-webhooks", CommaList, "none", "names of the webhooks that get MinIO's event names");
     public static readonly TypedOption<int> S3BucketMetrics = Add(
         "s3-bucket-metrics", Number(0, 10_000), 0, "buckets that have metrics, which show their names to anyone who reaches /metrics");
+    public static readonly TypedOption<bool> S3IgnorePublicAcls = Add(
+        "s3-ignore-public-acls", Flag, false, "an ACL such as public-read makes no object public in a private bucket, as in MinIO")
+        .AsGuard();
+    public static readonly TypedOption<string?> S3RequestLog = Optional(
+        "s3-request-log", FilePath, "none", "file that gets one line of JSON for each S3 request");
     public static readonly TypedOption<TimeSpan> S3Day = Add(
         "s3-day", Duration(TimeSpan.FromSeconds(1)), S3Defaults.Day, "length of a day in lifecycle rules, to try them out; needs --dev");
     public static readonly TypedOption<int?> S3Refill = Optional(

@@ -7,6 +7,8 @@ namespace Walrus.Hosting.Process;
 /// <summary>Computes the endpoints on which the roles of a process listen.</summary>
 internal sealed class Listeners(ServerOptions options)
 {
+    private const string Bind = "bind";
+
     /// <summary>Returns an address at which this machine reaches a listener. Clients cannot connect to 0.0.0.0 or [::].</summary>
     public static IPAddress Reachable(IPAddress bind) =>
         bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
@@ -33,13 +35,22 @@ internal sealed class Listeners(ServerOptions options)
     public void RequireFree(IEnumerable<int> nodes)
     {
         if (options.Roles.HasFlag(ServerRoles.Gateway))
-            LocalPorts.RequireFree(new IPEndPoint(options.Bind, options.GatewayPort), $"--gateway-port {options.GatewayPort}");
+            RequireFree(new IPEndPoint(options.Bind, options.GatewayPort), $"--gateway-port {options.GatewayPort}");
         if (options.Roles.HasFlag(ServerRoles.Dashboard) && options.DashboardPort is { } dashboard)
-            LocalPorts.RequireFree(Dashboard, $"--dashboard-port {dashboard}");
+            RequireFree(Dashboard, $"--dashboard-port {dashboard}", options.DashboardBind is null ? Bind : "dashboard-bind");
         if (options.Roles.HasFlag(ServerRoles.S3) && options.S3Port is { } s3)
-            LocalPorts.RequireFree(S3, $"--s3-port {s3}");
+            RequireFree(S3, $"--s3-port {s3}", options.S3Bind is null ? Bind : "s3-bind");
         string nodeOption = options.NodePort is { } port ? $"--node-port {port}" : $"--node-base-port {options.NodeBasePort}";
         foreach (int index in nodes)
-            LocalPorts.RequireFree(Node(index), nodeOption);
+            RequireFree(Node(index), nodeOption);
+    }
+
+    /// <param name="portOption">The option that sets the port, with its value.</param>
+    /// <param name="addressOption">The name of the option that sets the address.</param>
+    private void RequireFree(IPEndPoint endpoint, string portOption, string addressOption = Bind)
+    {
+        bool isRemembered = options.Served?.Settings.Options.ContainsKey(addressOption) == true;
+        string advice = isRemembered ? $" The server remembers this option; `--forget {addressOption}` drops it." : "";
+        LocalPorts.RequireFree(endpoint, portOption, $"--{addressOption}: this machine has no address {endpoint.Address}.{advice}");
     }
 }

@@ -15,6 +15,7 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     private readonly CancellationTokenSource _source = new();
     private readonly ManualResetEventSlim _ended = new();
     private readonly PosixSignalRegistration[] _signals;
+    private readonly PosixSignalRegistration? _hangUp = HangUp.KeepServiceRunning();
     private int _requests;
 
     public StopRequest()
@@ -42,6 +43,7 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     {
         foreach (PosixSignalRegistration signal in _signals)
             signal.Dispose();
+        _hangUp?.Dispose();
         _ended.Set();
     }
 

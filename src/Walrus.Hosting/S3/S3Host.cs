@@ -50,6 +50,8 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
     {
         await services.GetRequiredService<LedgerReplica>().WaitForPositionAsync(1, cancellationToken);
         IPEndPoint endpoint = parts.Endpoint!;
+        IEnumerable<string?> names = [parts.PublicUrl?.IdnHost, .. services.GetService<ListenerTls>()?.Names ?? []];
+        parts.Setup.EndpointNames = [.. names.OfType<string>().Where(static name => Uri.CheckHostName(name) == UriHostNameType.Dns)];
         try
         {
             await (_application = Build(endpoint)).StartAsync(cancellationToken);
@@ -122,7 +124,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
             sockets.MaxWriteBufferSize = MemoryPlan.Current.SendBufferBytes;
         });
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(ConnectionMemory.OfProcess);
-        new SocketGatewayListener(endpoint) { Tls = services.GetService<ListenerTls>() }.Configure(builder.WebHost);
+        new SocketGatewayListener(endpoint) { Tls = services.GetService<ListenerTls>(), PrefersHttp1 = true }.Configure(builder.WebHost);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.MaxConcurrentConnections = parts.Setup.Gateway.Limits.Connections;

@@ -1,19 +1,32 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Serving;
 
-/// <summary>A certificate that the server has made for itself, with its private key. Both are in PEM format.</summary>
+/// <summary>
+/// What <c>--self-signed</c> has made, in PEM format. Applications trust <c>Certificate</c>. It is a lasting authority that signs the
+/// server's certificates, unless release 1.4 made it. Then it is the server's certificate itself.
+/// </summary>
 /// <param name="Names">The host names and addresses that the operator has asked for.</param>
-internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends, string Certificate, string Key)
+/// <param name="Key">The private key of the server's certificates.</param>
+internal sealed partial record SelfSignedCertificate(string[] Names, DateTimeOffset Ends, string Certificate, string Key)
 {
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
-    // Each new certificate must be configured as trusted in every application, so the lifetime is long.
-    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(3650), RenewalPeriod = TimeSpan.FromDays(14);
-    private static readonly string[] LocalNames = ["localhost", "127.0.0.1", "::1"];
+    // Apple's systems refuse a server's certificate that lasts more than 825 days, even from a private authority.
+    private static readonly TimeSpan AuthorityLifetime = TimeSpan.FromDays(30 * 365), Lifetime = TimeSpan.FromDays(397);
+    private static readonly TimeSpan ReplacementPeriod = TimeSpan.FromDays(14);
+
+    // Certificates are backdated, for clients whose clock is behind.
+    private static readonly TimeSpan Backdating = TimeSpan.FromDays(1);
+
+    /// <summary>The authority's private key, or null if release 1.4 made the certificate.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? AuthorityKey { get; init; }
 
     /// <summary>Parses a comma-separated list of host names and addresses.</summary>
     /// <exception cref="OptionException">An entry is neither a host name nor an IP address.</exception>
@@ -26,13 +39,36 @@ internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends
     }
 
     /// <summary>
-    /// Returns the existing certificate if it has these host names and is not about to expire. Otherwise makes a new one.
+    /// Keeps what applications already trust, if it can serve these names and is not about to expire. Otherwise makes a new authority.
     /// </summary>
-    public static SelfSignedCertificate For(string[] names, SelfSignedCertificate? existing, DateTimeOffset now) =>
-        existing is not null && existing.Names.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(names)
-        && existing.Ends - now > RenewalPeriod
-            ? existing
-            : Create(names, now);
+    public static SelfSignedCertificate For(string[] names, SelfSignedCertificate? existing, DateTimeOffset now) => existing switch
+    {
+        _ when existing is null || existing.Ends - now <= ReplacementPeriod => CreateAuthority(names, now),
+        { AuthorityKey: not null } => existing with { Names = names },
+        _ => existing.Names.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(names) ? existing : CreateAuthority(names, now),
+    };
+
+    /// <summary>Whether any release of <c>--self-signed</c> has issued the certificate.</summary>
+    public static bool HasIssued(X509Certificate2 certificate) => OwnSubject().IsMatch(certificate.Issuer);
+
+    /// <summary>Returns a new certificate for these names, followed by the authority. Trusting that file is therefore enough too.</summary>
+    public string Issue(IEnumerable<string> names, DateTimeOffset now)
+    {
+        using var authority = X509Certificate2.CreateFromPem(Certificate, AuthorityKey);
+        using var key = ECDsa.Create();
+        key.ImportFromPem(Key);
+        CertificateRequest request = CreateRequest("CN=Walrus server", key, X509KeyUsageFlags.DigitalSignature);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
+            authority, includeKeyIdentifier: true, includeIssuerAndSerial: false));
+        request.CertificateExtensions.Add(ListNames(names));
+
+        using ECDsa signer = authority.GetECDsaPrivateKey()!;
+        using X509Certificate2 issued = request.Create(
+            authority.SubjectName, X509SignatureGenerator.CreateForECDsa(signer), now - Backdating, now + Lifetime,
+            RandomNumberGenerator.GetBytes(16));
+        return $"{issued.ExportCertificatePem()}\n{Certificate}";
+    }
 
     private static bool IsName(string name)
     {
@@ -40,24 +76,30 @@ internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends
         return Uri.CheckHostName(host) == UriHostNameType.Dns || (IPAddress.TryParse(name, out IPAddress? ip) && $"{ip}" == name);
     }
 
-    private static SelfSignedCertificate Create(string[] names, DateTimeOffset now)
+    /// <summary>Makes an authority without name constraints, because it must be able to sign for names that are added later.</summary>
+    private static SelfSignedCertificate CreateAuthority(string[] names, DateTimeOffset now)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using ECDsa signer = ECDsa.Create(ECCurve.NamedCurves.nistP256), key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
         // Clients look up trusted certificates by subject, so each server needs a different subject. Therefore use a random one.
         string subject = $"CN=Walrus {RandomNumberGenerator.GetHexString(16, lowercase: true)}";
-        CertificateRequest request = new(subject, key, HashAlgorithmName.SHA256);
-        X509SubjectKeyIdentifierExtension keyId = new(request.PublicKey, critical: false);
-        request.CertificateExtensions.Add(keyId);
-        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(keyId));
-        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthentication)], critical: false));
-        request.CertificateExtensions.Add(ListNames(names.Union(LocalNames)));
+        CertificateRequest request = CreateRequest(subject, signer, X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
+        DateTimeOffset ends = now + AuthorityLifetime;
+        using X509Certificate2 authority = request.CreateSelfSigned(now - Backdating, ends);
+        return new SelfSignedCertificate(names, ends, $"{authority.ExportCertificatePem()}\n", $"{key.ExportPkcs8PrivateKeyPem()}\n")
+        {
+            AuthorityKey = $"{signer.ExportPkcs8PrivateKeyPem()}\n",
+        };
+    }
 
-        // Backdate the certificate by a day, for clients whose clock is behind.
-        using X509Certificate2 certificate = request.CreateSelfSigned(now.AddDays(-1), now + Lifetime);
-        return new SelfSignedCertificate(
-            names, now + Lifetime, $"{certificate.ExportCertificatePem()}\n", $"{key.ExportPkcs8PrivateKeyPem()}\n");
+    private static CertificateRequest CreateRequest(string subject, ECDsa key, X509KeyUsageFlags usage)
+    {
+        CertificateRequest request = new(subject, key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(usage, critical: true));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthentication)], critical: false));
+        return request;
     }
 
     private static X509Extension ListNames(IEnumerable<string> names)
@@ -73,4 +115,7 @@ internal sealed record SelfSignedCertificate(string[] Names, DateTimeOffset Ends
 
         return list.Build();
     }
+
+    [GeneratedRegex("^CN=Walrus [0-9a-f]{16}$")]
+    private static partial Regex OwnSubject();
 }

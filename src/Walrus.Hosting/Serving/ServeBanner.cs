@@ -94,7 +94,7 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
             ? ("compact", compact)
             : ("full", status.Room?.FullBytes.Value ?? 0);
         return new Summary(
-            s3, dashboard, link, server.Settings.SelfSigned is null ? null : server.Folder.CertificateFile, server.Folder.Root,
+            s3, dashboard, link, server.Certificates is { AreOwn: true } files ? files.TrustedFile : null, server.Folder.Root,
             encoding, bytes, server.Settings.Disks.Length, mayFail);
 
         string Show(Uri? given, IPAddress bind, int port) =>
@@ -131,6 +131,7 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         ("disks", summary.DisksThatMayFail switch
         {
             < 0 => $"{summary.Disks}, and too few of them work; see `walrus status{server.DataOption}`",
+            0 when summary.Disks == 1 => "1, so the objects do not survive its failure",
             0 => $"{summary.Disks}, and a further failure would lose objects",
             int count => $"{summary.Disks}, of which {count} may fail without losing objects",
         }),
@@ -142,7 +143,18 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         bool isPublic = !IPAddress.IsLoopback(options.S3Address) || !IPAddress.IsLoopback(options.DashboardAddress);
         if (isPublic && options.Tls is null)
             yield return "Other machines reach this server without TLS. Add --self-signed NAME, or --tls-cert and --tls-key.";
-        if (options.Served!.Settings.SpareRootKey is { } spare && options.S3Settings.RootKey == spare)
+        if (options.Served!.Certificates is { AreOwn: false })
+        {
+            yield return $"{options.Tls!.Certificate} is not the server's own, so it is served but never renewed. Name it with --tls-cert "
+                + "and --tls-key, or delete it and its key to return to --self-signed.";
+        }
+        else if (options.Served.ReplacesTrust)
+        {
+            yield return $"The certificate is replaced. Applications must now trust {options.Served.Certificates!.TrustedFile}, which "
+                + "lasts through new names and renewals.";
+        }
+
+        if (options.Served.Settings.SpareRootKey is { } spare && options.S3Settings.RootKey == spare)
         {
             yield return "The root key was replaced with Walrus__S3AccessKey and Walrus__S3SecretKey, which are no longer set. The server "
                 + "uses a new root key until you set them again. `--forget s3-access-key` brings back its first one.";

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.Files;
@@ -19,7 +20,7 @@ namespace Walrus.Hosting.Serving;
 /// </summary>
 internal sealed class ServePlan(ServeRequest request, IConfigurationManager configuration, TimeProvider time)
 {
-    private const string SelfSignedOption = "self-signed";
+    private const string SelfSignedOption = "self-signed", Release = "1.5";
 
     // With fewer nodes than this, a compact blob cannot survive the failure of any node.
     private const int NodesForCompact = 4;
@@ -50,6 +51,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         ServeSettings settings = new(ChooseDisks(folder, before), ChooseOptions(before))
         {
             SelfSigned = ChooseCertificate(before),
+            FoundedBy = before is null ? Release : before.FoundedBy,
             Variables = ListVariables(),
         };
         ServerOptions options = Parse(folder, settings);
@@ -61,12 +63,18 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
 
         settings.Options[OptionTable.Nodes.Option.Name] = $"{options.Nodes}";
         settings = settings with { SpareRootKey = ChooseSpareRootKey(before, isReplaced: options.S3Settings.RootKey is not null) };
+        CertificateFiles? files = settings.SelfSigned is { } own ? CertificateFiles.For(folder, own, options) : null;
         return options with
         {
             Disks = settings.Disks,
             S3Settings = options.S3Settings with { RootKey = options.S3Settings.RootKey ?? settings.SpareRootKey },
-            Tls = settings.SelfSigned is null ? options.Tls : new PemFiles(folder.CertificateFile, folder.CertificateKeyFile),
-            Served = new ServedServer(folder, settings),
+            Tls = files is null ? options.Tls : new PemFiles(folder.CertificateFile, folder.CertificateKeyFile) { Renew = files.Update },
+            Served = new ServedServer(folder, settings)
+            {
+                Certificates = files,
+                ReplacesTrust = before?.SelfSigned is { } trusted && files is not null && trusted.Key != settings.SelfSigned!.Key,
+                Started = time.GetUtcNow(),
+            },
         };
     }
 
@@ -165,6 +173,11 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
+        // A new server's only folder is created if its path is relative. Any other may be on a disk that is not mounted.
+        bool isLocal = request.Disks is [var only] && !Path.IsPathRooted(only) && Directory.Exists(Path.GetDirectoryName(disks[0]));
+        if (before is null && isLocal && disks is [var local] && !Path.Exists(local))
+            return disks;
+
         // Check the mounts only for a new server. If a disk has a recovery copy, the server is not new but has lost its data folder. A
         // later check reports that.
         if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
@@ -225,19 +238,39 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         configuration.AddInMemoryCollection(ToKeys(request.Options));
         AddMissing(settings.Options);
         AddMissing(Defaults);
+        AddMissing(settings.FoundedBy is null ? [] : ListNewDefaults(settings));
         string address = configuration[OptionTable.Bind.Option.Key] ?? $"{IPAddress.Any}";
         AddMissing([new("s3-bind", address), new("dashboard-bind", address)]);
         AddMissing([new("nodes", $"{Math.Min(settings.Disks.Length, OptionTable.MaxNodes)}")]);
-        AddMissing([new("s3-encoding", OptionTable.Nodes.From(configuration) >= NodesForCompact ? "compact" : "full")]);
+
+        // On two or three disks, only full blobs survive the failure of one.
+        bool needsFull = settings is { FoundedBy: not null, Disks.Length: 2 or 3 };
+        AddMissing([new("s3-encoding", OptionTable.Nodes.From(configuration) >= NodesForCompact && !needsFull ? "compact" : "full")]);
 
         // Set --disks to a placeholder, and let the caller set the real disks. The option is split at commas, which would break any path
         // that contains a comma.
         configuration.AddInMemoryCollection(ToKeys([new("data", folder.Root), new("disks", folder.Root)]));
 
-        // Per-bucket metrics reveal bucket names. Enable them by default only on a private gateway, where metrics require sign-in.
-        if (ServerOptions.From(configuration).HasPrivateGateway)
+        // Per-bucket metrics reveal bucket names. Release 1.4 enabled them on a private gateway, where local users can read them.
+        if (settings.FoundedBy is null && ServerOptions.From(configuration).HasPrivateGateway)
             AddMissing([new("s3-bucket-metrics", "100")]);
         return ServerOptions.From(configuration);
+    }
+
+    /// <summary>Lists the defaults that would change the behavior of a server that release 1.4 founded.</summary>
+    private Dictionary<string, string> ListNewDefaults(ServeSettings settings)
+    {
+        Dictionary<string, string> defaults = new() { ["open-gateway"] = "false" };
+        if (configuration[OptionTable.Bind.Option.Key] is null && Socket.OSSupportsIPv6)
+            defaults["s3-bind"] = defaults["dashboard-bind"] = $"{IPAddress.IPv6Any}";
+
+        // The number of nodes is fixed for good. Disks that are added later protect the data only if there are nodes to move to them.
+        if (settings.Disks.Length < 3)
+            defaults["nodes"] = $"{NodesForCompact}";
+
+        IEnumerable<string> names = settings.SelfSigned?.Names.Where(static name => Uri.CheckHostName(name) == UriHostNameType.Dns) ?? [];
+        defaults["s3-domain"] = string.Join(',', names.Append("localhost").Distinct());
+        return defaults;
     }
 
     private void AddMissing(IEnumerable<KeyValuePair<string, string>> options) =>

@@ -25,6 +25,10 @@ internal sealed record ServeSettings(string[] Disks, SortedDictionary<string, st
     /// </summary>
     public SelfSignedCertificate? SelfSigned { get; init; }
 
+    /// <summary>The release that founded the server, or null for 1.4. Such a server keeps the defaults of 1.4.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? FoundedBy { get; init; }
+
     /// <summary>The names of the environment variables that configured the last start, so that a restore can list them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Variables { get; init; }

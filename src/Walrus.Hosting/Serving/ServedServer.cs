@@ -14,12 +14,20 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
     /// </summary>
     public string DataOption => Folder == ServedFolder.Default ? "" : $" --data {Quote(Folder.Root)}";
 
+    /// <summary>The files of <c>--self-signed</c>, or null without that option.</summary>
+    public CertificateFiles? Certificates { get; init; }
+
+    /// <summary>Whether this start replaces what applications have trusted so far.</summary>
+    public bool ReplacesTrust { get; init; }
+
+    public DateTimeOffset Started { get; init; }
+
     /// <summary>Quotes a path for a POSIX shell, unless that is unnecessary.</summary>
     public static string Quote(string path) => path.All(static letter => char.IsAsciiLetterOrDigit(letter) || "/._-".Contains(letter))
         ? path
         : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    /// <summary>Creates the data folder, with access for its owner only.</summary>
+    /// <summary>Creates the data folder, with access for its owner only, and the only folder of a new server.</summary>
     /// <exception cref="OptionException">The process runs as root on Linux, but the server belongs to another user.</exception>
     public void PrepareFolder()
     {
@@ -29,6 +37,8 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
             PortableFile.MakeFolderPrivate(Folder.Root);
         }
 
+        if (!Folder.HasSettings && Settings.Disks is [var only])
+            DurableFile.CreateFolder(only);
         if (OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && FolderOwner.Find([Folder.SettingsFile], file: null) is not null)
         {
             throw new OptionException(
@@ -44,11 +54,7 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
     public void Save(ServerOptions options)
     {
         Settings.Save(Folder);
-        if (Settings.SelfSigned is { } certificate)
-        {
-            PrivateFile.Write(Folder.CertificateKeyFile, certificate.Key);
-            PrivateFile.Write(Folder.CertificateFile, certificate.Certificate);
-        }
+        options.Tls?.Renew?.Invoke(Started);
 
         Uri gateway = LocalUrl(options.Bind, options.GatewayPort, usesTls: options is { Tls: not null, HasPrivateGateway: false });
         Uri s3 = LocalUrl(options.S3Address, options.S3Port ?? ServerOptions.DefaultS3Port, usesTls: options.Tls is not null);

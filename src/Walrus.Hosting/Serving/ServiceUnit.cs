@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.Files;
 using Walrus.Hosting.Options;
+using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Serving;
 
@@ -14,7 +15,24 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
     private const string EnvironmentFile = "/etc/walrus/environment";
     private const int FirstUnprivilegedPort = 1024;
 
-    private static readonly string[] TemporaryFolders = ["/tmp/", "/var/tmp/"];
+    private const string Hardening = """
+        NoNewPrivileges=true
+        RestrictSUIDSGID=true
+        PrivateDevices=true
+        ProtectKernelModules=true
+        ProtectControlGroups=true
+        ProtectClock=true
+        ProtectHostname=true
+        ProtectProc=invisible
+        RestrictNamespaces=true
+        RestrictRealtime=true
+        RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
+        LockPersonality=true
+        UMask=0077
+        SystemCallArchitectures=native
+        SystemCallFilter=@system-service
+        SystemCallErrorNumber=EPERM
+        """;
 
     private ServedServer Server => options.Served!;
 
@@ -52,9 +70,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         if (user.Length == 0 || user[0] == '-' || !user.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._-".Contains(letter)))
             throw new OptionException($"--user {user}: expected the name of a user.");
 
-        // Make each disk's whole mount point writable, not just its folder, so that a disk can be replaced while the server runs.
         string[] mounts = [.. Server.Settings.Disks.Select(FindMountPoint).Distinct()];
-        string[] writable = [Server.Folder.Root, .. mounts.Select(static mount => $"-{mount}")];
         IEnumerable<string> arguments = program.Skip(1).Concat(ListArguments()).Select(static word => word.Replace("$", "$$"));
         bool isOfSystem = Server.Folder.Root == ServedFolder.SystemRoot;
         string? runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT");
@@ -71,10 +87,12 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
             "[Service]",
             "Type=notify",
             $"User={user}",
-            isOfSystem ? "StateDirectory=walrus\nStateDirectoryMode=0700" : null,
             string.IsNullOrEmpty(runtime) ? null : $"Environment={Quote($"DOTNET_ROOT={runtime}")}",
             $"EnvironmentFile=-{EnvironmentFile}",
+            // StateDirectory= would refuse a folder that is a link.
+            isOfSystem ? $"ExecStartPre=+install -d -o {user} -m 0700 {ServedFolder.SystemRoot}" : null,
             $"ExecStart={string.Join(' ', arguments.Prepend(program[0]).Select(Quote))}",
+            "ExecReload=kill -HUP $MAINPID",
             "# The first start after a recovery indexes all disks.",
             "TimeoutStartSec=infinity",
             "TimeoutStopSec=20",
@@ -82,8 +100,8 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
             "Restart=on-failure\nRestartSec=5\nRestartPreventExitStatus=2",
             "LimitNOFILE=65536",
             "",
-            .. ListProtections([.. program, .. Folders, .. Server.Settings.Options.Values]),
-            $"ReadWritePaths={string.Join(' ', writable.Select(Quote))}",
+            "# The sandbox names no disk. A dead one would stop the start, and an unmounted one would look like a blank disk.",
+            .. ListProtections(program),
             "",
             "[Install]",
             "WantedBy=multi-user.target",
@@ -153,14 +171,26 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         return words;
     }
 
-    /// <param name="paths">The paths that the service must see.</param>
-    private IEnumerable<string> ListProtections(string[] paths)
+    /// <summary>Lists the settings of the sandbox, except those that would hide a file of the server or make it read-only.</summary>
+    private IEnumerable<string> ListProtections(string[] program)
     {
         int?[] ports = [options.S3Port, options.DashboardPort, options.GatewayPort, options.NodeBasePort];
-        if (ports.Min() < FirstUnprivilegedPort)
-            yield return "AmbientCapabilities=CAP_NET_BIND_SERVICE";
-        yield return "NoNewPrivileges=true\nRestrictSUIDSGID=true\nPrivateDevices=true\nProtectSystem=strict\nProtectHome=read-only";
-        bool needsTemporary = paths.Any(static path => TemporaryFolders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)));
-        yield return needsTemporary ? "ReadWritePaths=/tmp" : "PrivateTmp=true";
+        string capabilities = ports.Min() < FirstUnprivilegedPort ? "CAP_NET_BIND_SERVICE" : "";
+        if (capabilities.Length > 0)
+            yield return $"AmbientCapabilities={capabilities}";
+        yield return $"CapabilityBoundingSet={capabilities}";
+
+        IEnumerable<string?> files = [.. Folders, options.S3Settings.RequestLog];
+        string[] written = [.. files.OfType<string>().SelectMany(static path => new[] { path, Mount.ResolveLinks(path) })];
+        if (!IsAnyIn(written, "/usr", "/boot", "/efi", "/etc"))
+            yield return "ProtectSystem=full";
+        if (!IsAnyIn(written, "/home", "/root", "/run/user"))
+            yield return "ProtectHome=read-only";
+        if (!IsAnyIn([.. written, .. program, .. Server.Settings.Options.Values], "/tmp", "/var/tmp"))
+            yield return "PrivateTmp=true";
+        yield return Hardening;
+
+        static bool IsAnyIn(string[] paths, params string[] folders) =>
+            paths.Any(path => folders.Any(folder => $"{path}/".StartsWith($"{folder}/", StringComparison.Ordinal)));
     }
 }

@@ -44,12 +44,16 @@ internal sealed class CertificateMonitor(ListenerTls tls, HealthRegistry health,
     {
         try
         {
+            // Like other tools, renew the certificate when a third of its lifetime is left.
+            X509Certificate2 current = tls.Certificate;
+            if (time.GetUtcNow() > current.NotAfter - (current.NotAfter - current.NotBefore) / 3)
+                tls.Files.Renew?.Invoke(time.GetUtcNow());
             tls.Reload();
             return null;
         }
-        catch (Exception unusable) when (unusable is OptionException or CryptographicException)
+        catch (Exception ex) when (ex is OptionException or CryptographicException or IOException or UnauthorizedAccessException)
         {
-            return $"{unusable.Message} The previous certificate stays in use.";
+            return $"{ex.Message} The previous certificate stays in use.";
         }
     }
 }

@@ -32,6 +32,9 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
     /// <summary>The certificate that new connections get.</summary>
     public X509Certificate2 Certificate => _current.Leaf;
 
+    /// <summary>The host names and addresses in the certificate, without wildcards.</summary>
+    public IEnumerable<string> Names => PemCertificate.ListNames(Certificate).Where(static name => !name.StartsWith('*'));
+
     /// <summary>The certificate for calls from this process and from other processes in the cluster.</summary>
     public InternalTls Internal { get; } = new();
 
@@ -40,7 +43,13 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
     public void Reload() => _current = PemCertificate.Read(files, time.GetUtcNow(), _current);
 
     /// <summary>Adds TLS to a listener.</summary>
-    public void Use(ListenOptions listener)
+    public void Use(ListenOptions listener) => Use(listener, prefersHttp1: false);
+
+    /// <summary>
+    /// Adds TLS to a listener. S3 prefers HTTP/1.1, which is all that Amazon offers. With HTTP/2, Go's client cannot repeat an upload that
+    /// exceeded the limit on streams. A client that offers only HTTP/2 still gets it.
+    /// </summary>
+    public void Use(ListenOptions listener, bool prefersHttp1)
     {
         // Queued uploads are not read, so they must not exhaust the flow control window of other streams on the same connection.
         Http2Limits http2 = listener.KestrelServerOptions.Limits.Http2;
@@ -55,6 +64,7 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
             OnConnection = handshake => ValueTask.FromResult(new SslServerAuthenticationOptions
             {
                 ServerCertificateContext = Select(handshake.ClientHelloInfo.ServerName),
+                ApplicationProtocols = prefersHttp1 ? [SslApplicationProtocol.Http11, SslApplicationProtocol.Http2] : null,
             }),
         });
     }
@@ -66,10 +76,7 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
     {
         X509Certificate2 certificate = Certificate;
         string[] local = IPAddress.IsLoopback(address) ? [$"{address}", "localhost"] : [$"{address}"];
-        IEnumerable<string> named = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
-            .SelectMany(static names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static ip => $"{ip}")))
-            .Where(static name => Uri.CheckHostName(name) != UriHostNameType.Unknown);
-        return local.Where(host => certificate.MatchesHostname(host)).Concat(named).FirstOrDefault($"{address}");
+        return local.Where(host => certificate.MatchesHostname(host)).Concat(Names).FirstOrDefault($"{address}");
     }
 
     private SslStreamCertificateContext Select(string name) => name == InternalTls.ServerName ? Internal.Context : _current.Context;

@@ -9,7 +9,11 @@ using Walrus.Hosting.Options;
 namespace Walrus.Hosting.Tls;
 
 /// <summary>The paths of <c>--tls-cert</c> and <c>--tls-key</c>. They may be the same file.</summary>
-internal sealed record PemFiles(string Certificate, string Key);
+internal sealed record PemFiles(string Certificate, string Key)
+{
+    /// <summary>Replaces the certificate's file if the server renews it by itself. It receives the current time.</summary>
+    public Action<DateTimeOffset>? Renew { get; init; }
+}
 
 /// <summary>A certificate with its chain and private key, read from PEM files and checked.</summary>
 internal sealed class PemCertificate
@@ -43,6 +47,11 @@ internal sealed class PemCertificate
         X509Certificate2 leaf = AddKey(files, pem.Certificate, pem.Key);
         return new PemCertificate(pem, CreateContext(leaf, [.. chain.Skip(1)]));
     }
+
+    /// <summary>Lists the host names and then the addresses for which a certificate is valid.</summary>
+    public static IEnumerable<string> ListNames(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .SelectMany(static names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static ip => $"{ip}")));
 
     /// <summary>Formats a certificate's time for messages.</summary>
     public static string Show(DateTime time) => $"{time.ToUniversalTime():yyyy-MM-dd HH:mm} UTC";

@@ -39,7 +39,7 @@ internal sealed class AccessKeys(S3Setup setup)
             throw new S3Exception(403, "InvalidAccessKeyId", "This server does not know the access key. 'walrus s3 env' prints one.");
         if (stored.IsExtended)
             return OpenExtended(stored);
-        return (Describe(stored), Encoding.UTF8.GetString(setup.Key.Open(PurposeOf(id, isExtended: false), stored.Sealed)));
+        return (Describe(stored), ReadPlainSecret(stored));
     }
 
     /// <summary>
@@ -55,6 +55,11 @@ internal sealed class AccessKeys(S3Setup setup)
         byte[] box = setup.Key.Seal(PurposeOf(id, isExtended), Encoding.UTF8.GetBytes(value));
         return (new StoredKey(id, user, order.Buckets?[0], order.ReadOnly, now, box) { IsExtended = isExtended }, secret);
     }
+
+    /// <summary>Returns the properties from which <see cref="Create"/> builds the same key again, with the same id and secret.</summary>
+    public S3KeyOrder ReadOrder(StoredKey key) => key.IsExtended
+        ? Decrypt(key)
+        : new(Name: null, key.Id, ReadPlainSecret(key), key.User, key.Bucket is null ? null : [key.Bucket], key.ReadOnly);
 
     public S3KeyBody Describe(StoredKey key) => key.IsExtended
         ? Describe(Decrypt(key), key.Created)
@@ -86,6 +91,9 @@ internal sealed class AccessKeys(S3Setup setup)
         _opened[stored.Id] = (stored.Sealed, key, secret);
         return (key, secret);
     }
+
+    private string ReadPlainSecret(StoredKey key) =>
+        Encoding.UTF8.GetString(setup.Key.Open(PurposeOf(key.Id, isExtended: false), key.Sealed));
 
     private S3KeyOrder Decrypt(StoredKey key) =>
         JsonSerializer.Deserialize(setup.Key.Open(PurposeOf(key.Id, isExtended: true), key.Sealed), S3Json.Default.S3KeyOrder)!;

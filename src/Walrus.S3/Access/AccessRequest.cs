@@ -89,6 +89,9 @@ internal sealed record AccessContext
 
     public RequestSource Source { get; init; }
 
+    /// <inheritdoc cref="S3Settings.IgnoresPublicAcls"/>
+    public bool IgnoresPublicAcls { get; init; }
+
     public string? VersionId { get; init; }
 
     /// <summary>The object tags that the request sets.</summary>

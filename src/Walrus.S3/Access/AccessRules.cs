@@ -191,7 +191,9 @@ internal static class AccessRules
 
         // The owner of an object can always read and change its ACL.
         bool ownsObject = user is not null && user == stored.Owner;
-        return (ownsObject && (stored.Acl is null || onObject != Permission.Read)) || Gives(stored.Acl, onObject);
+        bool ignoresPublic = request.Context.IgnoresPublicAcls && !bucket.IsOpen;
+        Grant[]? grants = ignoresPublic ? stored.Acl?.Where(static grant => !grant.IsPublic).ToArray() : stored.Acl;
+        return (ownsObject && (stored.Acl is null || onObject != Permission.Read)) || Gives(grants, onObject);
 
         bool Gives(Grant[]? acl, Permission permission) => acl is not null && acl.Any(grant => grant.Gives(permission) && grant switch
         {

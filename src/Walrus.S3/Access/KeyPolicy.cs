@@ -169,5 +169,7 @@ internal sealed class KeyPolicy
             yield return "grants nothing, because it has no Resource";
         else if (!hasObjects && statement.Covered.All(S3Actions.ConcernsObject))
             yield return $"has no effect, because its actions apply to objects. Add {statement.Resources.Values[0].Text}/*";
+        else if (!hasObjects && statement.Effect == Effect.Deny && statement.Covered.Any(S3Actions.ConcernsObject))
+            yield return $"protects no object, because it names only the bucket. Add {statement.Resources.Values[0].Text}/*";
     }
 }

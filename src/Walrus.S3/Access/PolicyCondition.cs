@@ -8,7 +8,7 @@ namespace Walrus.S3.Access;
 /// <summary>One test in the <c>Condition</c> of a policy's statement: an operator, a key, and the values to compare with.</summary>
 internal sealed class PolicyCondition
 {
-    private const string ExistingTag = "s3:existingobjecttag/", SourceIp = "aws:sourceip";
+    private const string ExistingTag = "s3:existingobjecttag/", SourceIp = "aws:sourceip", CopySource = "s3:x-amz-copy-source";
 
     // Parsing an address, a number or a date costs more than comparing its characters.
     private const int StepsPerParse = 200, StepsPerParsedLetter = 8, StepsPerComparison = 10;
@@ -43,7 +43,10 @@ internal sealed class PolicyCondition
 
     private PolicyCondition(string name, string key, string[] values)
     {
-        (_key, _values) = (RequireKey(key), values);
+        _key = RequireKey(key);
+
+        // Clients send a copy's source with or without a leading slash. It is compared without one, so a policy may have either.
+        _values = values = _key == CopySource ? Array.ConvertAll(values, static value => value.TrimStart('/')) : values;
         (_needsAll, string rest) = name.Split(':', 2) switch
         {
             ["ForAllValues", string inner] => (true, inner),
@@ -80,9 +83,11 @@ internal sealed class PolicyCondition
     };
 
     /// <summary>Whether the condition tests a header that configures a new object.</summary>
-    private bool ConcernsNewObject => _key is not ("s3:x-amz-copy-source" or "s3:x-amz-content-sha256")
+    private bool ConcernsNewObject => _key is not (CopySource or "s3:x-amz-content-sha256")
         && Array.Exists(
             ["s3:x-amz-", "s3:object-lock-", "s3:requestobjecttag"], prefix => _key.StartsWith(prefix, StringComparison.Ordinal));
+
+    private bool IsOnUser => _key is "aws:username" or "aws:userid";
 
     private bool IsOnText => _operator is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike";
 
@@ -101,6 +106,11 @@ internal sealed class PolicyCondition
         // If the address is unknown, Allow statements never apply and Deny statements always do.
         if (_key == SourceIp && request.Context.Source.IsHidden)
             return effect == Effect.Deny;
+
+        // In MinIO, a key's id is its user's name. Such a name counts only in a denial, because it may also be another user's.
+        bool deniesUsers = effect == Effect.Deny && !_isNegated && IsOnText && IsOnUser;
+        if (deniesUsers && request.Caller.Key is { } key && MatchesAny(key.AccessKey, user))
+            return true;
 
         string[]? actual = Find(request, user);
         if (_operator == "Null")
@@ -129,7 +139,7 @@ internal sealed class PolicyCondition
 
     private string[]? Find(AccessRequest request, string? user)
     {
-        if (_key is "aws:username" or "aws:userid")
+        if (IsOnUser)
             return user is null ? null : [user];
         if (!TestsExistingTag)
             return request.Context.Find(_key);

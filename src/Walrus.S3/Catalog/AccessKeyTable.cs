@@ -23,6 +23,9 @@ internal static class AccessKeyTable
     public static Task<List<StoredKey>> ListKeysAsync(this SqlSession db) =>
         db.QueryAsync($"SELECT {Columns} FROM access_key k ORDER BY id", Reader.Read);
 
+    public static Task<StoredKey?> FindAccessKeyAsync(this SqlSession db, string id) =>
+        db.FindAsync($"SELECT {Columns} FROM access_key k WHERE k.name {MatchesId}", Reader.Read, id);
+
     /// <summary>Lists the users. A user exists as long as it has an access key.</summary>
     public static async Task<HashSet<string>> ListUsersAsync(this SqlSession db) =>
         [S3Setup.RootUser, .. await db.QueryAsync("SELECT DISTINCT owner FROM access_key", static row => row.GetString(0))];

@@ -140,7 +140,7 @@ internal static class CatalogSchema
     }
 
     /// <summary>
-    /// Adds the counters, indexes and hold tables if they are missing. Releases 1.2 and 1.4 introduced them without a new schema version.
+    /// Adds the counters, indexes and hold tables if they are missing. They were introduced without a new schema version.
     /// </summary>
     private static async Task AddUnversionedAsync(SqlSession db, ISqlEngine engine)
     {
@@ -165,6 +165,12 @@ internal static class CatalogSchema
             await db.RunScriptAsync($"{DeletableBlobs.CreateIndex}; {SparseBlobs.CreateIndex}");
             if (await db.ReadVersionAsync() > CompatibleVersion)
                 db.Execute(DeletableBlobs.MarkUnknownMoves);
+        }
+
+        if (await db.NumberAsync(engine.CountTables, PublicObjects.Index) == 0)
+        {
+            db.AllowLongStatements();
+            await db.RunScriptAsync(PublicObjects.CreateIndexes);
         }
 
         await db.RecountIfStaleAsync(engine);

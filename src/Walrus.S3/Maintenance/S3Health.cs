@@ -14,7 +14,7 @@ namespace Walrus.S3.Maintenance;
 internal sealed partial class S3Health(
     CatalogDatabase catalog, StoreBudget budget, BlobAccount account, S3Metrics metrics, NetworkClock clock,
     HealthRegistry registry, S3Outlook outlook, AccountRefill refill, BlobRewriter rewriter, BucketMonitor buckets,
-    ILogger<S3Health> logger)
+    KeyMonitor keys, ILogger<S3Health> logger)
 {
     private static readonly Problem Lost = new("s3_objects_lost"), LowFunds = new("s3_funds_low"), Full = new("s3_network_full");
     private static readonly Problem Failing = new("s3_maintenance_failing");
@@ -65,6 +65,7 @@ internal sealed partial class S3Health(
             : $"The S3 account cannot keep its objects for {FundsWarning.Days} more days, and stores stop at "
             + $"{StoreBudget.FundedTime.Days}. {refill.Obstacle} Fund it: {account.FundingCommand}".TrimStart());
         registry.Report(Full, isInUse ? await DescribeFullNetworkAsync() : null);
+        await keys.MeasureAsync();
     }
 
     private async Task<string?> DescribeLossAsync(long lostBlobs)

@@ -31,7 +31,8 @@ namespace Walrus.S3.Protocol;
 /// </summary>
 internal sealed partial class S3Api(
     S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogFence fence, S3Metrics metrics,
-    RequestAccess access, RequestBudget budget, MinioProbes probes, NetworkClock clock, ILogger<S3Api> logger)
+    RequestAccess access, RequestBudget budget, MinioProbes probes, MisplacedBuckets misplaced, RequestLog log, KeyMonitor keys,
+    NetworkClock clock, ILogger<S3Api> logger)
 {
     public async Task HandleAsync(HttpContext http)
     {
@@ -39,6 +40,7 @@ internal sealed partial class S3Api(
         http.TraceIdentifier = (Activity.Current?.TraceId ?? ActivityTraceId.CreateRandom()).ToHexString();
         (string name, int status) = ("Unknown", 0);
         S3Request? request = null;
+        S3Exception? refusal = null;
         try
         {
             Identify(http);
@@ -62,10 +64,16 @@ internal sealed partial class S3Api(
         }
         catch (Exception failure)
         {
+            refusal = Translate(failure);
             status = await (request?.Caller.Key is null ? RefuseStrangerAsync(http, name, failure) : RefuseAsync(http, name, failure));
         }
 
-        metrics.CountRequest(name, status, Stopwatch.GetElapsedTime(start));
+        TimeSpan duration = Stopwatch.GetElapsedTime(start);
+        metrics.CountRequest(name, status, duration);
+        if (request?.Caller.Key is { } key)
+            keys.RecordUse(key.AccessKey, request.Now);
+        if (request is not null)
+            log.Add(request, name, status, refusal, duration);
     }
 
     /// <summary>
@@ -74,7 +82,11 @@ internal sealed partial class S3Api(
     private async Task RunAsync(S3Request request, S3Operation operation)
     {
         if (operation.NeedsCatalog)
+        {
             await fence.RequireCurrentAsync(request.Aborted);
+            await misplaced.CheckAsync(request);
+        }
+
         if (operation.Action is { } action)
             await AdmitAsync(request, operation, action);
 
@@ -90,6 +102,7 @@ internal sealed partial class S3Api(
     private async Task AdmitAsync(S3Request request, S3Operation operation, S3Action action)
     {
         Authenticator.Claim? claim = authenticator.ReadClaim(request);
+        request.ClaimedKey = claim?.AccessKey;
         bool reads = action == S3Action.GetObject;
         if (request.BucketName is [not '_', ..] || claim?.AccessKey != setup.RootKey.AccessKey)
             request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.AccessKey ?? "", request.BucketName, request.Key, reads));

@@ -115,6 +115,7 @@ internal sealed class S3Routes(
         ("GET", ["keys"]) => Route("ListKeys", S3Action.Administer, keys.ListAsync),
         ("POST", ["keys"]) => Route("CreateKey", S3Action.Administer, keys.PostAsync),
         ("PUT", ["keys"]) => Route("CreateKey", S3Action.Administer, keys.PutAsync),
+        ("PATCH", ["keys", string id]) => Route("ChangeKey", S3Action.Administer, request => keys.PatchAsync(request, id)),
         ("DELETE", ["keys", string id]) => Route("DeleteKey", S3Action.Administer, request => keys.DeleteAsync(request, id)),
         ("PUT", ["quotas", string bucket]) => Route("SetQuota", S3Action.Administer, request => management.SetQuotaAsync(request, bucket)),
         ("PUT", ["encodings", string bucket]) =>

@@ -31,6 +31,7 @@ public sealed class CommandLineTests
 
     [Theory]
     [InlineData("stor file", "There is no command 'stor'. Did you mean 'store'?")]
+    [InlineData("version", "There is no command 'version'. Use `walrus --version`.")]
     [InlineData("writ file", "There is no command 'writ'. Did you mean 'write'?")]
     [InlineData("frobnicate file", "There is no command 'frobnicate'.")]
     [InlineData("read-balance shw", "There is no command 'shw'. Did you mean 'show'?")]

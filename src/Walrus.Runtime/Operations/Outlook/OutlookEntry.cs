@@ -28,6 +28,8 @@ internal enum OutlookKind
     Webhook,
     Backup,
     Quota,
+    Key,
+    Setting,
 }
 
 /// <summary>A resource that can run out. The strings are public, so they must not contain paths, bucket names or private URLs.</summary>

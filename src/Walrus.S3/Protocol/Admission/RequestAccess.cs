@@ -111,7 +111,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     /// </summary>
     private static AccessRequest Ask(S3Request request)
     {
-        AccessContext context = new() { Now = request.Now, Source = request.From };
+        AccessContext context = new() { Now = request.Now, Source = request.From, IgnoresPublicAcls = request.IgnoresPublicAcls };
         bool hasPolicy = request.Found.Bucket?.Settings.Policy is not null || request.Caller.Key?.Policy is not null;
         if (hasPolicy || request.Header(S3Request.CopySourceHeader) is not null)
             context = context with { Values = ReadValues(request) };

@@ -1,22 +1,21 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
-/// <summary>Lists, creates and deletes access keys.</summary>
-internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, UpgradeGate gate)
+/// <summary>Lists, creates, changes and deletes access keys.</summary>
+internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, KeyMonitor monitor, UpgradeGate gate)
 {
-    public async Task ListAsync(S3Request request)
-    {
-        S3KeyBody[] all = [keys.Root, .. keys.Declared, .. (await catalog.QueryAsync(AccessKeyTable.ListKeysAsync)).Select(keys.Describe)];
-        await request.Response.WriteAsJsonAsync(all, S3Json.Default.S3KeyBodyArray);
-    }
+    public async Task ListAsync(S3Request request) =>
+        await request.Response.WriteAsJsonAsync(await monitor.ListAsync(), S3Json.Default.S3KeyBodyArray);
 
     /// <summary>Creates an access key from the request's query parameters.</summary>
     public Task PostAsync(S3Request request)
@@ -33,21 +32,32 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
     /// Creates an access key from the properties in the request body. This operation uses PUT so that older servers reject it. They would
     /// accept a POST and ignore the properties.
     /// </summary>
-    public Task PutAsync(S3Request request)
-    {
-        const string Expected = "an object with name, accessKey, secretKey, user, buckets, readOnly, policy or expires";
-        RefuseOtherParameters(request, [], "The key's properties belong in the body.");
-        S3KeyOrder? order;
-        try
-        {
-            order = JsonSerializer.Deserialize(request.Document, S3Json.Default.S3KeyOrder);
-        }
-        catch (JsonException malformed)
-        {
-            throw S3Exception.InvalidArgument($"Invalid JSON at {malformed.Path}: expected {Expected}.");
-        }
+    public Task PutAsync(S3Request request) => CreateAsync(
+        request, ReadBody(request, S3Json.Default.S3KeyOrder, "name, accessKey, secretKey, user, buckets, readOnly, policy or expires"));
 
-        return CreateAsync(request, order ?? throw S3Exception.InvalidArgument($"The body must be {Expected}."));
+    /// <summary>Changes a key's name, policy or end. Its id and secret stay, so its application needs no change.</summary>
+    public async Task PatchAsync(S3Request request, string id)
+    {
+        S3KeyChange change = ReadBody(request, S3Json.Default.S3KeyChange, "name, policy, expires, removesPolicy or neverExpires");
+        RequireFuture(change.Expires, request.Now);
+        gate.RequireExtendedKeys();
+        if (IsConfigured(id))
+            throw S3Exception.InvalidRequest($"The key '{id}' comes from the server's configuration. Change it there.");
+
+        string[] warnings = [];
+        StoredKey changed = await catalog.WriteAsync(
+            async db =>
+            {
+                StoredKey before = await db.FindAccessKeyAsync(id) ?? throw ExplainMissingRow(id);
+                S3KeyOrder order = change.ApplyTo(keys.ReadOrder(before));
+                warnings = KeyRequirements.Check(order);
+                StoredKey after = keys.Create(order, before.User, before.Created).Key;
+                await db.TryDeleteKeyAsync(id);
+                await db.TryInsertKeyAsync(after);
+                return after;
+            },
+            request.Aborted);
+        await AnswerAsync(request, keys.Describe(changed), warnings);
     }
 
     public async Task DeleteAsync(S3Request request, string id)
@@ -57,9 +67,30 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
         if (!await catalog.WriteAsync(db => db.TryDeleteKeyAsync(id), request.Aborted))
             throw ExplainMissingRow(id);
         keys.Forget(id);
+        await monitor.ListAsync();
         if (IsConfigured(id))
             throw S3Exception.InvalidRequest($"A stored key '{id}' was deleted, but the configuration has a key with the same id.");
         request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    private static T ReadBody<T>(S3Request request, JsonTypeInfo<T> type, string properties)
+    {
+        RefuseOtherParameters(request, [], "The key's properties belong in the body.");
+        try
+        {
+            return JsonSerializer.Deserialize(request.Document, type)
+                ?? throw S3Exception.InvalidArgument($"The body must be an object with {properties}.");
+        }
+        catch (JsonException exception)
+        {
+            throw S3Exception.InvalidArgument($"Invalid JSON at {exception.Path}: expected an object with {properties}.");
+        }
+    }
+
+    private static void RequireFuture(DateTimeOffset? end, DateTimeOffset now)
+    {
+        if (end <= now)
+            throw S3Exception.InvalidArgument($"The key would expire at {HumanText.Time(end.Value)}, which has passed.");
     }
 
     // Unknown parameters are rejected, so that a misspelled restriction does not create an unrestricted key.
@@ -85,8 +116,7 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
     {
         order = order with { Buckets = order.Buckets?.Distinct().ToArray() };
         string[] warnings = KeyRequirements.Check(order);
-        if (order.Expires is { } end && end <= request.Now)
-            throw S3Exception.InvalidArgument($"The key would expire at {HumanText.Time(end)}, which has passed.");
+        RequireFuture(order.Expires, request.Now);
         if (order.IsExtended)
             gate.RequireExtendedKeys();
 
@@ -94,8 +124,18 @@ internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, Upg
         if (IsConfigured(key.Id) || !await catalog.WriteAsync(db => db.TryInsertKeyAsync(key), request.Aborted))
             throw new S3Exception(409, "EntityAlreadyExists", $"The access key '{key.Id}' already exists.");
 
-        S3KeyBody created = keys.Describe(key) with { SecretKey = secret, Warnings = warnings is [] ? null : warnings };
-        await request.Response.WriteAsJsonAsync(created, S3Json.Default.S3KeyBody);
+        List<Bucket> buckets = order.Buckets is null ? [] : await catalog.QueryAsync(BucketTable.ListBucketsAsync);
+        IEnumerable<string> missing =
+            from name in (order.Buckets ?? []).Except(buckets.Select(static bucket => bucket.Name))
+            select $"The bucket '{name}' does not exist yet, and this key cannot create it.";
+        await AnswerAsync(request, keys.Describe(key) with { SecretKey = secret }, [.. warnings, .. missing]);
+    }
+
+    private async Task AnswerAsync(S3Request request, S3KeyBody key, string[] warnings)
+    {
+        if (key.Expires is not null || key.SecretKey is null)
+            await monitor.ListAsync();
+        await request.Response.WriteAsJsonAsync(key with { Warnings = warnings is [] ? null : warnings }, S3Json.Default.S3KeyBody);
     }
 
     /// <summary>

@@ -17,6 +17,11 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
     private const int MaxLinkSeconds = 7 * 24 * 3600;
     private const string HeaderError = "AuthorizationHeaderMalformed", QueryError = "AuthorizationQueryParametersError";
     private const string Mismatch = "The signature is wrong. Check the secret key, and that no proxy changes the path or the Host header.";
+    private const string AcceptEncoding = "accept-encoding";
+    private const string ChangedEncoding = "A proxy has changed the signed header Accept-Encoding. Have the proxy pass it on unchanged. "
+        + "With rclone, you can also add --s3-sign-accept-encoding=false.";
+
+    private static readonly string[] SignedEncodings = ["identity", "gzip"];
 
     private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
 
@@ -113,9 +118,17 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         // Amazon's SDKs sort the values of a repeated parameter, but minio-go signs them in their original order.
         if (request.Parameters.Length > request.Query.Count && !SignatureChain.Matches(expected, claim.Signature))
             expected = signer.SignRequest(method, request.Path, query, headers, claim.Payload, sortsValues: false);
-        SignatureChain.Require(expected, claim.Signature, Mismatch);
+        if (!SignatureChain.Matches(expected, claim.Signature))
+            throw new S3Exception(403, "SignatureDoesNotMatch", HasOtherEncoding() ? ChangedEncoding : Mismatch);
         CopyQueryToHeaders(request);
         return new SignatureChain(signer, expected);
+
+        // Amazon's SDK for Go signs this header, which many proxies rewrite.
+        bool HasOtherEncoding() => headers.Any(static header => header.Key == AcceptEncoding) && SignedEncodings.Any(encoding =>
+        {
+            KeyValuePair<string, string>[] sent = [.. headers.Select(one => one.Key == AcceptEncoding ? new(one.Key, encoding) : one)];
+            return SignatureChain.Matches(signer.SignRequest(method, request.Path, query, sent, claim.Payload), claim.Signature);
+        });
     }
 
     /// <summary>

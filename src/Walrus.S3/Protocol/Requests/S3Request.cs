@@ -49,7 +49,10 @@ internal sealed class S3Request
         // A client that treats the server as a proxy sends an absolute URL.
         string rawPath = target[0].StartsWith('/') ? target[0] : "/" + target[0].Split('/', 4).ElementAtOrDefault(3);
         Path = Decode(rawPath);
-        string? inHost = FindBucket(http.Request.Headers.Host.ToString().Split(':')[0], setup.Settings.Domains);
+        HostName = http.Request.Headers.Host.ToString().Split(':')[0].TrimEnd('.');
+        string? inHost = FindBucket(HostName, setup.Settings.Domains);
+        IsVirtualHosted = inHost is not null;
+        IgnoresPublicAcls = setup.Settings.IgnoresPublicAcls;
         IsWebsite = inHost?.EndsWith(S3Settings.WebsiteLabel, StringComparison.Ordinal) == true;
         inHost = IsWebsite ? inHost![..^S3Settings.WebsiteLabel.Length] : inHost;
         Parameters = SplitQuery(IsWebsite ? null : target.ElementAtOrDefault(1));
@@ -79,6 +82,14 @@ internal sealed class S3Request
     public IEnumerable<string> EventTypes => Parameters.Where(static pair => pair.Key == EventsParameter).Select(static pair => pair.Value);
 
     public string BucketName { get; }
+
+    public string HostName { get; }
+
+    /// <summary>Whether the bucket's name is in the host name instead of the path.</summary>
+    public bool IsVirtualHosted { get; }
+
+    /// <inheritdoc cref="S3Settings.IgnoresPublicAcls"/>
+    public bool IgnoresPublicAcls { get; }
 
     /// <summary>
     /// Whether the request is for a bucket's website. If so, the query string belongs to the page and is not interpreted as S3 parameters.
@@ -111,6 +122,9 @@ internal sealed class S3Request
 
     // S3Api sets the following properties as it validates the request.
     public Caller Caller { get; set; } = Caller.Anonymous;
+
+    /// <summary>The access key that the signature names, whether or not it is valid.</summary>
+    public string? ClaimedKey { get; set; }
 
     public Lookup Found { get; set; } = Lookup.Nothing;
 
@@ -228,6 +242,14 @@ internal sealed class S3Request
         _ => throw S3Exception.InvalidValue("versionId", text, "an id from a listing of versions, or null"),
     };
 
+    /// <summary>Returns the part of a host name before the longest domain that it ends with, or null if there is none.</summary>
+    public static string? FindBucket(string host, IReadOnlyList<string> domains)
+    {
+        string? match = domains.Where(domain => $".{host}".EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase))
+            .MaxBy(static domain => domain.Length);
+        return match is not null && host.Length > match.Length ? host[..^(match.Length + 1)].ToLowerInvariant() : null;
+    }
+
     private static KeyValuePair<string, string>[] SplitQuery(string? text)
     {
         string[] pairs = text?.Replace('+', ' ').Split('&', StringSplitOptions.RemoveEmptyEntries) ?? [];
@@ -248,12 +270,5 @@ internal sealed class S3Request
         }
 
         return query;
-    }
-
-    private static string? FindBucket(string host, IReadOnlyList<string> domains)
-    {
-        string? match = domains.Where(domain => $".{host}".EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase))
-            .MaxBy(static domain => domain.Length);
-        return match is not null && host.Length > match.Length ? host[..^(match.Length + 1)].ToLowerInvariant() : null;
     }
 }

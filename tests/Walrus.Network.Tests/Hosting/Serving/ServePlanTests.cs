@@ -1,9 +1,9 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
+using System.Net.Sockets;
+using Walrus.Grains.Outlook;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Serving;
-using Walrus.Hosting.Tls;
 using Walrus.S3.Model;
 using Walrus.Server.Tests;
 using Walrus.Support.Servers;
@@ -17,10 +17,11 @@ public sealed class ServePlanTests : IDisposable
     public void Dispose() => _site.Dispose();
 
     [Theory]
-    [InlineData("a", 1, false)]
+    [InlineData("a", 4, true)]
+    [InlineData("a b", 4, false)]
     [InlineData("a b c", 3, false)]
     [InlineData("a b c,d e", 4, true)]
-    public void A_new_server_has_a_node_for_each_disk_and_opens_only_S3_and_the_dashboard(string names, int nodes, bool isCompact)
+    public void A_new_server_has_nodes_for_its_disks_and_opens_only_S3_and_the_dashboard(string names, int nodes, bool isCompact)
     {
         string[] disks = _site.Disks(names);
         ServerOptions options = _site.Plan(_site.Request(disks));
@@ -28,7 +29,9 @@ public sealed class ServePlanTests : IDisposable
         Assert.Equal(disks, options.Disks);
         Assert.Equal((nodes, isCompact), (options.Nodes, options.S3Settings.Encoding == BucketEncoding.Compact));
         Assert.Equal((false, true, 1L << 30), (options.Dev, options.KeysOnDisks, options.EventLogSize));
-        Assert.Equal((IPAddress.Loopback, IPAddress.Any, IPAddress.Any), (options.Bind, options.S3Address, options.DashboardAddress));
+        IPAddress all = Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any;
+        Assert.Equal((true, 0), (options.GatewaySettings.PaysOnlyForOwner, options.S3BucketMetrics));
+        Assert.Equal((IPAddress.Loopback, all, all), (options.Bind, options.S3Address, options.DashboardAddress));
         Assert.NotNull(options.DashboardOptions.SignIn);
         Assert.False(Path.Exists(_site.Folder.Root));
     }
@@ -42,8 +45,41 @@ public sealed class ServePlanTests : IDisposable
     }
 
     [Theory, InlineData("127.0.0.1", 100), InlineData("0.0.0.0", 0)]
-    public void Buckets_have_metrics_by_default_only_if_strangers_cannot_read_them(string bind, int buckets) =>
-        Assert.Equal(buckets, _site.Plan(_site.Request(_site.Disks("a"), "bind", bind)).S3BucketMetrics);
+    public async Task A_server_that_release_1_4_founded_keeps_its_defaults_and_is_told_of_the_new_ones(string bind, int buckets)
+    {
+        _site.FoundAsRelease14(_site.Disks("a"));
+        _site.Start(_site.Request([]));
+        ServerOptions options = _site.Plan(_site.Request([], "bind", bind));
+
+        Assert.Equal((1, BucketEncoding.Full, buckets), (options.Nodes, options.S3Settings.Encoding, options.S3BucketMetrics));
+        Assert.Equal((false, IPAddress.Parse(bind)), (options.GatewaySettings.PaysOnlyForOwner, options.S3Address));
+        Assert.Contains("--open-gateway false", Assert.Single(await ReadNoticesAsync(options)).Remedy, StringComparison.Ordinal);
+        Assert.Empty(await ReadNoticesAsync(_site.Plan(_site.Request([], "open-gateway", "true"))));
+
+        static ValueTask<IReadOnlyList<OutlookEntry>> ReadNoticesAsync(ServerOptions options) =>
+            new OlderDefaults(options).ReadOutlookAsync(CancellationToken.None);
+    }
+
+    [Fact]
+    public void The_only_folder_of_a_new_server_is_created_if_its_path_is_relative()
+    {
+        string folder = _site.Root.Of("objects");
+        _site.AssertRefuses(_site.Request([folder]), "There is no folder");
+
+        _site.Plan(_site.Request([Path.GetRelativePath(Environment.CurrentDirectory, folder)])).Served!.PrepareFolder();
+        Assert.True(Directory.Exists(folder));
+    }
+
+    [Fact]
+    public void A_remembered_address_that_the_machine_lacks_is_named_with_the_way_to_forget_it()
+    {
+        _site.Start(_site.Request(_site.Disks("a"), "s3-bind", "192.0.2.7", "s3-port", $"{FreePorts.Take()}"));
+        Listeners listeners = new(_site.Plan(_site.Request([])) with { Roles = ServerRoles.S3 });
+
+        Assert.Equal(
+            "--s3-bind: this machine has no address 192.0.2.7. The server remembers this option; `--forget s3-bind` drops it.",
+            Assert.Throws<IOException>(() => listeners.RequireFree([])).Message);
+    }
 
     [Fact]
     public void A_later_start_has_the_disks_and_options_of_the_last_one_but_not_its_one_time_flags()
@@ -126,7 +162,7 @@ public sealed class ServePlanTests : IDisposable
         _site.AssertRefuses(_site.Request(_site.Disks("a")), "did not found");
 
         FoundingNote.Write(_site.Folder.Root);
-        Assert.Equal(1, _site.Plan(_site.Request(_site.Disks("a"))).Nodes);
+        Assert.Equal(4, _site.Plan(_site.Request(_site.Disks("a"))).Nodes);
     }
 
     [Fact]
@@ -135,23 +171,6 @@ public sealed class ServePlanTests : IDisposable
         _site.Start(_site.Request(_site.Disks("a")));
         File.WriteAllText(_site.Folder.SettingsFile, "{}");
         _site.AssertRefuses(_site.Request(_site.Disks("a")), "serve.json is damaged");
-    }
-
-    [Fact]
-    public void A_self_signed_certificate_stays_until_its_names_change_or_it_is_about_to_expire()
-    {
-        ServeRequest request = _site.Request(_site.Disks("a")) with { SelfSigned = "s3.example.com, 192.0.2.7" };
-        X509Certificate2 first = StartWithTls(request);
-        Assert.All(["s3.example.com", "192.0.2.7", "localhost", "127.0.0.1"], host => Assert.True(first.MatchesHostname(host)));
-
-        Assert.Equal(first, StartWithTls(_site.Request([])));
-        Assert.Equal(first, StartWithTls(request));
-        X509Certificate2 renamed = StartWithTls(request with { SelfSigned = "files.example.com" });
-        Assert.False(renamed.MatchesHostname("s3.example.com"));
-
-        _site.Time = new ShiftedClock(TimeSpan.FromDays(3640));
-        Assert.True(StartWithTls(_site.Request([])).NotAfter > renamed.NotAfter.AddYears(9));
-        _site.AssertRefuses(request with { SelfSigned = "https://s3.example.com" }, "expected host names");
     }
 
     [Fact]
@@ -167,7 +186,4 @@ public sealed class ServePlanTests : IDisposable
         Assert.Equal(_site.Folder.CertificateFile, _site.Start(selfSigned).Tls!.Certificate);
         _site.AssertRefuses(given with { SelfSigned = "s3.example.com" }, "give only one");
     }
-
-    private X509Certificate2 StartWithTls(ServeRequest request) =>
-        PemCertificate.Read(_site.Start(request).Tls!, _site.Time.GetUtcNow()).Leaf;
 }

@@ -40,6 +40,10 @@ internal sealed class ServeSite : IDisposable
         return options;
     }
 
+    /// <summary>Writes the settings with which release 1.4 would have founded a server.</summary>
+    public void FoundAsRelease14(string[] disks, SelfSignedCertificate? certificate = null) =>
+        new ServeSettings(disks, new() { ["nodes"] = $"{disks.Length}" }) { SelfSigned = certificate }.Save(Folder);
+
     public void AssertRefuses(ServeRequest request, string cause) =>
         Assert.Contains(cause, Assert.Throws<OptionException>(() => Plan(request)).Message, StringComparison.Ordinal);
 

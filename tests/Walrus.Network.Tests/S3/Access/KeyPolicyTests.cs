@@ -28,6 +28,7 @@ public sealed class KeyPolicyTests(Networks networks)
     [InlineData("""{"Effect": "Allow", "Action": ["admin:*", "kms:Status"]}""", "grants nothing with admin:*, kms:Status")]
     [InlineData("""{"Effect": "Allow", "Action": "s3:*"}""", "it has no Resource")]
     [InlineData("""{"effect": "Allow", "action": "s3:GetObject", "resource": "ARN"}""", "apply to objects")]
+    [InlineData("""{"Effect": "Deny", "Action": ["s3:DeleteObject", "s3:DeleteBucket"], "Resource": "ARN"}""", "protects no object")]
     public async Task A_statement_without_effect_grants_nothing_and_gets_a_warning(string statement, string warning)
     {
         TestBucket root = await networks.CreateBucketAsync();
@@ -39,6 +40,36 @@ public sealed class KeyPolicyTests(Networks networks)
         Assert.Contains(warning, Assert.Single(key.Warnings!), StringComparison.Ordinal);
         foreach (string request in (string[])["GET key", "GET ", "GET /", "GET /_walrus/status", "GET /_walrus/keys"])
             (await (root with { Key = new S3Credentials(key.AccessKey, key.SecretKey!) }).SendAsync(request)).Is(Denied);
+    }
+
+    [Theory]
+    [InlineData("/")]
+    [InlineData("")]
+    public async Task A_denial_of_a_source_applies_with_or_without_a_leading_slash(string slash)
+    {
+        TestBucket root = await networks.CreateBucketAsync();
+        await root.PutAsync("secret/key", [1]);
+        await root.PutAsync("other", [1]);
+        string condition = $$"""{"StringLike": {"s3:x-amz-copy-source": "{{slash}}{{root.Name}}/secret/*"} }""";
+        TestBucket application = await root.WithPolicyKeyAsync(AllowAll, Statement("Deny", "PutObject", "ARN/*", condition));
+
+        (await application.SendAsync("PUT copy", [], $"x-amz-copy-source: /{root.Name}/secret/key")).Is(Denied);
+        (await application.SendAsync("PUT copy", [], $"x-amz-copy-source: {root.Name}/secret/key")).Is(Denied);
+        await application.PutAsync("copy", [], $"x-amz-copy-source: /{root.Name}/other");
+    }
+
+    [Fact]
+    public async Task A_denial_in_a_bucket_policy_may_name_a_key_as_its_user()
+    {
+        TestBucket root = await networks.CreateBucketAsync();
+        TestBucket denied = await root.WithKeyAsync(new()), other = await root.WithKeyAsync(new());
+        await root.SetPolicyAsync($$"""
+            {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject", "Resource": "ARN/*",
+             "Condition": {"StringEquals": {"aws:username": "{{denied.Key!.AccessKey}}"} } }
+            """);
+
+        (await denied.SendAsync("PUT key", [1])).Is(Denied);
+        await other.PutAsync("key", [1]);
     }
 
     [Fact]

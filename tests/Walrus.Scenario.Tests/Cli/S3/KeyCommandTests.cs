@@ -39,6 +39,54 @@ public sealed class KeyCommandTests(Networks networks) : IDisposable
             (await RunAsync(root, "list")).Out);
     }
 
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_key_keeps_its_secret_and_its_limits_when_its_policy_and_end_change(Database database)
+    {
+        TestBucket root = await networks.CreateBucketAsync(database);
+        TestBucket application = await root.WithNewKeyAsync($"bucket={root.Name}");
+        string id = application.Key!.AccessKey;
+        await File.WriteAllTextAsync(In("policy"), Keys.Policy(Keys.Statement("Allow", "GetObject", "*")));
+        Assert.Null((await FindAsync()).LastUsed);
+        await application.PutAsync("key", [1]);
+
+        Assert.Equal(0, (await RunAsync(root, "set", id, "--policy", In("policy"), "--expires", "2099-01-31", "--name", "job")).ExitCode);
+        (await application.SendAsync("PUT key", [2])).Is("403 AccessDenied");
+        await application.AssertHoldsAsync("key", [1]);
+        Assert.True(await FindAsync() is { Name: "job", Expires.Year: 2099, LastUsed: not null } changed && changed.Bucket == root.Name);
+
+        Assert.Equal(0, (await RunAsync(root, "set", id, "--policy", "none", "--expires", "never")).ExitCode);
+        await application.PutAsync("key", [2]);
+        Assert.True(await FindAsync() is { Name: "job", Expires: null, Policy: null });
+        Assert.Contains("does not exist", (await RunAsync(root, "set", "unknown", "--name", "x")).Error, StringComparison.Ordinal);
+        Assert.Contains("configuration", (await RunAsync(root, "set", root.Key!.AccessKey, "--name", "x")).Error, StringComparison.Ordinal);
+        Assert.Equal(2, (await RunAsync(root, "set", id)).ExitCode);
+
+        async Task<S3KeyBody> FindAsync() =>
+            (await root.GetAsync("/_walrus/keys")).Json(S3Json.Default.S3KeyBodyArray).Single(key => key.AccessKey == id);
+    }
+
+    [Fact]
+    public async Task A_key_for_a_bucket_that_does_not_exist_gets_a_warning()
+    {
+        CliRun run = await RunAsync(await networks.CreateBucketAsync(), "create", "--bucket", "misspelled");
+
+        Assert.StartsWith("warning: The bucket 'misspelled' does not exist", run.Error, StringComparison.Ordinal);
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task A_bucket_is_not_listed_as_private_while_it_has_a_public_object(Database database)
+    {
+        TestBucket root = await networks.CreateBucketAsync(database);
+        await root.PutAsync("tagged", [1], "x-amz-tagging: Grantee=AllUsers");
+        Assert.Matches($"{root.Name} +admin +private", await root.Network.RunS3Async("bucket", "list"));
+
+        await root.PutAsync("key", [1], "x-amz-acl: public-read");
+        Assert.Matches($"{root.Name} +admin +partly public", await root.Network.RunS3Async("bucket", "list"));
+
+        await root.DeleteAsync("key");
+        Assert.Matches($"{root.Name} +admin +private", await root.Network.RunS3Async("bucket", "list"));
+    }
+
     [Fact]
     public async Task An_end_can_be_a_duration()
     {
@@ -58,6 +106,7 @@ public sealed class KeyCommandTests(Networks networks) : IDisposable
     [InlineData("--bucket", 2, "--bucket")]
     [InlineData("--name --read-only", 2, "--name")]
     [InlineData("--expires 01/02/2099", 2, "--expires")]
+    [InlineData("--expires 3M", 2, "3mo (months) or 3m (minutes)")]
     [InlineData("--expires 2020-01-31", 1, "which has passed")]
     public async Task Bad_input_creates_no_key_and_names_the_cause(string options, int exitCode, string cause)
     {

@@ -42,8 +42,8 @@ public sealed class ServeTests : IAsyncLifetime
         HostService first = await ServeAsync(["/mnt/disk{1...4}", "--self-signed", "server", .. Ports]);
         Assert.True(first.HasPrinted($"https://server:{S3Port}") && first.HasPrinted($"https://server:{DashboardPort}/sign-in#"));
         Assert.True(first.HasPrinted("for compact objects") && first.HasPrinted("4, of which 1 may fail"), string.Join('\n', first.Log));
-        string curl = await CreateApplicationAsync($"--cacert {_client.Folder}/cert.pem");
-        await _server.RunAsync($"cp {Data}/tls/cert.pem {_client.Folder}");
+        string curl = await CreateApplicationAsync($"--cacert {_client.Folder}/authority.pem");
+        await _server.RunAsync($"cp {Data}/tls/authority.pem {_client.Folder}");
         await _client.RunAsync($"{curl} -X PUT -d '{Content}' https://server:{S3Port}/photos/picture");
         await WalrusAsync("backup backup.zip --hold 7d");
         await Until("the disks have the keys", async () => (await WalrusAsync("status || true")).Contains("can be rebuilt from the disks"));
@@ -146,9 +146,6 @@ public sealed class ServeTests : IAsyncLifetime
         string parsed = await _server.RunAsync("SYSTEMD_LOG_LEVEL=debug systemd-analyze verify ./walrus.service 2>/dev/null");
         string mount = (await _server.RunAsync($"systemd-escape --path --suffix=mount '{Disk}'")).Trim();
         Assert.Contains($"After: {mount} ", parsed, StringComparison.Ordinal);
-        // A program in the temporary folder cannot have a private one, so its unit may write there.
-        string temporary = parsed.Contains("PrivateTmp: no", StringComparison.Ordinal) ? "/tmp " : "";
-        Assert.Contains($"ReadWritePaths: {temporary}{Data} -/mnt/disk1 -{Disk}\n", parsed, StringComparison.Ordinal);
         Assert.Equal("", await _server.RunAsync(FindFiles));
     }
 

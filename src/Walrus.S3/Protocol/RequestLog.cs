@@ -1,0 +1,166 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Threading.RateLimiting;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Text;
+using Walrus.Grains.Jobs;
+using Walrus.S3.Protocol.Requests;
+
+namespace Walrus.S3.Protocol;
+
+/// <summary>
+/// Tells the operator who did what. Refused keys always appear in the server's log, at a limited rate. With <c>--s3-request-log</c>, each
+/// request also becomes a line of JSON in a file. Neither has a query or a header, because those contain signatures.
+/// </summary>
+internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logger) : IJob, IHostedService, IDisposable
+{
+    private const int RefusalsPerMinute = 10, MaxWaitingBytes = 32 << 20, MaxIdLength = 20;
+
+    private readonly FixedWindowRateLimiter _refusals =
+        new(new() { PermitLimit = RefusalsPerMinute, Window = TimeSpan.FromMinutes(1), AutoReplenishment = false });
+
+    private readonly ConcurrentQueue<byte[]> _waiting = [];
+    private long _waitingBytes, _droppedLines;
+
+    public JobOptions Options { get; } = new("s3_request_log") { NeedsLedger = false, StartsAtOnce = true, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
+
+    /// <param name="error">The refusal, or null if the request succeeded or its client went away.</param>
+    public void Add(S3Request request, string operation, int status, S3Exception? error, TimeSpan duration)
+    {
+        if (error is { Status: 403 } && FindKey(request) is { } key && MayLogRefusal())
+            LogRefusal(operation, $"{request.BucketName}/{request.Key}".Visible(), key.Visible(), error.Message.Visible());
+        if (setup.Settings.RequestLog is null)
+            return;
+
+        byte[] line = Format(request, operation, status, error, duration);
+        if (Interlocked.Add(ref _waitingBytes, line.Length) <= MaxWaitingBytes)
+        {
+            _waiting.Enqueue(line);
+            return;
+        }
+
+        Interlocked.Add(ref _waitingBytes, -line.Length);
+        Interlocked.Increment(ref _droppedLines);
+    }
+
+    /// <summary>Appends the waiting lines. The file is opened each time, so it can be rotated without a signal.</summary>
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await AppendAsync(setup.Settings.RequestLog!);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return StepResult.FailedIf($"--s3-request-log cannot be written: {exception.Message}");
+        }
+
+        if (Interlocked.Exchange(ref _droppedLines, 0) is > 0 and var dropped)
+            LogDropped(dropped);
+        return StepResult.Done;
+    }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => StepAsync(cancellationToken);
+
+    public void Dispose() => _refusals.Dispose();
+
+    /// <summary>Returns the request's access key. A long unknown one is cut short, because it may be a secret in the wrong place.</summary>
+    private static string? FindKey(S3Request request) => request.Caller.Key?.AccessKey ?? request.ClaimedKey switch
+    {
+        { Length: > MaxIdLength } unknown when request.Found.Key is null => $"{unknown[..4]}…",
+        var claimed => claimed,
+    };
+
+    private static byte[] Format(S3Request request, string operation, int status, S3Exception? error, TimeSpan duration)
+    {
+        ArrayBufferWriter<byte> line = new(512);
+        using (Utf8JsonWriter json = new(line))
+        {
+            json.WriteStartObject();
+            json.WriteString("time", request.Now);
+            Write("id", request.Http.TraceIdentifier);
+            Write("address", request.From.Address?.ToString());
+            Write("accessKey", FindKey(request));
+            Write("keyName", request.Caller.Key?.Name);
+            Write("operation", operation);
+            Write("bucket", request.BucketName);
+            Write("key", request.Key);
+            Write("version", request.Version);
+            WriteDeletions(json, request.Deletions);
+            json.WriteNumber("status", status);
+            Write("error", error?.Code);
+            Write("reason", error?.Message);
+            json.WriteNumber("ms", (long)duration.TotalMilliseconds);
+            json.WriteEndObject();
+
+            void Write(string name, string? value)
+            {
+                if (!string.IsNullOrEmpty(value))
+                    json.WriteString(name, value);
+            }
+        }
+
+        line.Write("\n"u8);
+        return line.WrittenSpan.ToArray();
+    }
+
+    private static void WriteDeletions(Utf8JsonWriter json, Deletions? deletions)
+    {
+        if (deletions is null)
+            return;
+        json.WriteStartArray("deletions");
+        foreach (Deletion deletion in deletions.Entries)
+        {
+            json.WriteStartObject();
+            json.WriteString("key", deletion.Key);
+            if (deletion.Version is { } version)
+                json.WriteString("version", version);
+            if (deletion.Refusal is { } refusal)
+                json.WriteString("reason", refusal.Message);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+
+    private bool MayLogRefusal()
+    {
+        _refusals.TryReplenish();
+        using RateLimitLease lease = _refusals.AttemptAcquire();
+        return lease.IsAcquired;
+    }
+
+    private async Task AppendAsync(string path)
+    {
+        // An idle server leaves the disk alone. A missing file is created at once, so that a wrong path shows.
+        if (_waiting.IsEmpty && File.Exists(path))
+            return;
+        FileStreamOptions options = new()
+        {
+            Mode = FileMode.Append,
+            Access = FileAccess.Write,
+            Share = FileShare.ReadWrite | FileShare.Delete,
+            BufferSize = 64 << 10,
+        };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        await using FileStream file = new(path, options);
+        for (int count = _waiting.Count; count > 0 && _waiting.TryDequeue(out byte[]? line); count--)
+        {
+            Interlocked.Add(ref _waitingBytes, -line.Length);
+            await file.WriteAsync(line);
+        }
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "S3 refused {Operation} on '{Resource}' with the key {AccessKey}. {Reason}")]
+    private partial void LogRefusal(string operation, string resource, string accessKey, string reason);
+
+    [LoggerMessage(2, LogLevel.Warning, "--s3-request-log lacks {Count} requests, because the file could not be written in time.")]
+    private partial void LogDropped(long count);
+}
