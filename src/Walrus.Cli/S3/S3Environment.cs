@@ -11,9 +11,6 @@ internal sealed class S3Environment
     public const string EndpointVariable = "AWS_ENDPOINT_URL";
     public const string EndpointForm = $"{NetworkOptions.UrlForm} and has only a host and a port";
 
-    // If these are left over from another provider, they would override the exported variables or be sent along with them.
-    private static readonly string[] Conflicting = ["AWS_ENDPOINT_URL_S3", "AWS_PROFILE", "AWS_SESSION_TOKEN"];
-
     private readonly Uri _endpoint;
     private readonly string _accessKey, _secretKey, _region;
 
@@ -44,6 +41,10 @@ internal sealed class S3Environment
 
     private string Url => _endpoint.GetLeftPart(UriPartial.Authority);
 
+    // If these are left over from another provider, they would override the exported variables or be sent along with them.
+    private string[] Conflicting =>
+        ["AWS_ENDPOINT_URL_S3", "AWS_PROFILE", "AWS_SESSION_TOKEN", .. SelfSigned is null ? [] : new[] { "AWS_CA_BUNDLE" }];
+
     private (string Name, string Value)[] Variables =>
     [
         (EndpointVariable, Url), ("AWS_ACCESS_KEY_ID", _accessKey), ("AWS_SECRET_ACCESS_KEY", _secretKey),
@@ -60,8 +61,8 @@ internal sealed class S3Environment
         .. TrustedAuthorities,
     ];
 
-    // The Walrus CLI and Go tools read SSL_CERT_FILE, while the AWS CLI and boto3 read REQUESTS_CA_BUNDLE. AWS_CA_BUNDLE breaks older
-    // versions of rclone, so it is set only if it already is. It would then override the other two.
+    // The Walrus CLI and Go tools read SSL_CERT_FILE, while the AWS CLI and boto3 read REQUESTS_CA_BUNDLE. AWS_CA_BUNDLE is not used,
+    // because it breaks older versions of rclone.
     private (string, string)[] TrustedAuthorities => field ??=
         _endpoint.Scheme != Uri.UriSchemeHttps ? []
         : SelfSigned is not null ? Trust(SelfSigned)
@@ -111,8 +112,7 @@ internal sealed class S3Environment
     {
         string own = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
         string bundle = TrustBundle.Write(certificate, Path.GetFullPath(Path.Combine(own, "walrus")), Environment.GetEnvironmentVariable);
-        (string, string)[] variables = [("SSL_CERT_FILE", bundle), ("REQUESTS_CA_BUNDLE", bundle)];
-        return Environment.GetEnvironmentVariable("AWS_CA_BUNDLE") is null ? variables : [.. variables, ("AWS_CA_BUNDLE", bundle)];
+        return [("SSL_CERT_FILE", bundle), ("REQUESTS_CA_BUNDLE", bundle)];
     }
 
     // Quotes a string for PowerShell and escapes all non-ASCII characters. PowerShell ends a string at typographic quotes, and may decode

@@ -72,6 +72,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             Served = new ServedServer(folder, settings)
             {
                 Certificates = files,
+                NewFolder = before is null && IsLocalFolder(settings.Disks) ? settings.Disks[0] : null,
                 ReplacesTrust = before?.SelfSigned is { } trusted && files is not null && trusted.Key != settings.SelfSigned!.Key,
                 Started = time.GetUtcNow(),
             },
@@ -158,6 +159,13 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         return folder;
     }
 
+    /// <summary>
+    /// Whether the only disk is given as a relative path, as in <c>walrus serve ./objects</c>. A new server uses that folder wherever it
+    /// is. Any other missing or blank folder may be on a disk that is not mounted.
+    /// </summary>
+    private bool IsLocalFolder(string[] disks) =>
+        request.Disks is [var given] && !Path.IsPathRooted(given) && disks is [var only] && Directory.Exists(Path.GetDirectoryName(only));
+
     private string[] ChooseDisks(ServedFolder folder, ServeSettings? before)
     {
         if (request.Options.ContainsKey(OptionTable.Disks.Option.Name) || request.Disks.Any(string.IsNullOrWhiteSpace))
@@ -173,14 +181,9 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
-        // A new server's only folder is created if its path is relative. Any other may be on a disk that is not mounted.
-        bool isLocal = request.Disks is [var only] && !Path.IsPathRooted(only) && Directory.Exists(Path.GetDirectoryName(disks[0]));
-        if (before is null && isLocal && disks is [var local] && !Path.Exists(local))
-            return disks;
-
         // Check the mounts only for a new server. If a disk has a recovery copy, the server is not new but has lost its data folder. A
         // later check reports that.
-        if (before is null && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
+        if (before is null && !IsLocalFolder(disks) && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)
         {

@@ -1,6 +1,7 @@
 using System.Net;
 using Walrus.Client.Files;
 using Walrus.Core.Files;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 
@@ -20,6 +21,9 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
     /// <summary>Whether this start replaces what applications have trusted so far.</summary>
     public bool ReplacesTrust { get; init; }
 
+    /// <summary>The only folder of a new server, if the start may create it.</summary>
+    public string? NewFolder { get; init; }
+
     public DateTimeOffset Started { get; init; }
 
     /// <summary>Quotes a path for a POSIX shell, unless that is unnecessary.</summary>
@@ -37,8 +41,8 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
             PortableFile.MakeFolderPrivate(Folder.Root);
         }
 
-        if (!Folder.HasSettings && Settings.Disks is [var only])
-            DurableFile.CreateFolder(only);
+        if (NewFolder is not null)
+            DurableFile.CreateFolder(DiskFolders.Slivers(NewFolder));
         if (OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && FolderOwner.Find([Folder.SettingsFile], file: null) is not null)
         {
             throw new OptionException(

@@ -70,6 +70,9 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         if (user.Length == 0 || user[0] == '-' || !user.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._-".Contains(letter)))
             throw new OptionException($"--user {user}: expected the name of a user.");
 
+        if (Server.NewFolder is { } folder && !Directory.Exists(folder))
+            throw new OptionException($"There is no folder {folder}. Start the server once without --print-unit, which creates it.");
+
         string[] mounts = [.. Server.Settings.Disks.Select(FindMountPoint).Distinct()];
         IEnumerable<string> arguments = program.Skip(1).Concat(ListArguments()).Select(static word => word.Replace("$", "$$"));
         bool isOfSystem = Server.Folder.Root == ServedFolder.SystemRoot;

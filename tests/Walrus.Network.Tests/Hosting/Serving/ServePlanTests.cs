@@ -67,7 +67,7 @@ public sealed class ServePlanTests : IDisposable
         _site.AssertRefuses(_site.Request([folder]), "There is no folder");
 
         _site.Plan(_site.Request([Path.GetRelativePath(Environment.CurrentDirectory, folder)])).Served!.PrepareFolder();
-        Assert.True(Directory.Exists(folder));
+        Assert.True(Directory.Exists(Path.Combine(folder, "slivers")));
     }
 
     [Fact]
