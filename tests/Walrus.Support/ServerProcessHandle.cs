@@ -98,9 +98,9 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
 
     /// <summary>Runs a server that is expected to exit on its own.</summary>
     public static async Task<(int ExitCode, string Output)> RunToEndAsync(
-        string[] arguments, IReadOnlyDictionary<string, string>? environment)
+        string[] arguments, IReadOnlyDictionary<string, string>? environment, string assembly = Server)
     {
-        await using ServerProcessHandle server = new(arguments, environment);
+        await using ServerProcessHandle server = new(arguments, environment, assembly);
         _ = server._ready.Task.ContinueWith(static task => task.Exception, TaskScheduler.Default);
         return (await server.WaitForExitAsync(), string.Join('\n', server.Output));
     }

@@ -15,11 +15,14 @@ internal sealed class RecoverySite : IAsyncDisposable
     private readonly SimulatedDisks _disks;
     private HostedServer? _server;
 
-    public RecoverySite(int disks = 4)
+    /// <param name="partition">The mount point of another file system, below which the disks are mounted.</param>
+    public RecoverySite(int disks = 4, string partition = "")
     {
         _disks = new SimulatedDisks(_root.Path);
         Hardware = new RecoveryHardware(_disks);
-        Disks = [.. Enumerable.Range(1, disks).Select(number => _disks.Add($"disk-{number}"))];
+        if (partition != "")
+            _disks.Add(partition);
+        Disks = [.. Enumerable.Range(1, disks).Select(number => _disks.Add(Path.Combine(partition, $"disk-{number}")))];
         Users = new S3Users(Data);
     }
 
@@ -53,7 +56,7 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public LedgerReplica Ledger => Services.GetRequiredService<LedgerReplica>();
 
-    private string[] Arguments =>
+    public string[] Arguments =>
     [
         .. ServerProcessHandle.Arguments(_ports, Data, "--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}"),
         "--dev", $"{HasControls}", "--nodes", "4", "--shards", $"{Shards}", .. SimulatedDisks.Option(Disks),
@@ -92,7 +95,7 @@ internal sealed class RecoverySite : IAsyncDisposable
             [.. Arguments, .. options], environment: null, services => services.AddSingleton(Limits), hardware: Hardware);
     }
 
-    public Task<string> RefusalAsync() => HostedServer.RefusalAsync(Arguments, hardware: Hardware);
+    public Task<string> RefusalAsync(params string[] options) => HostedServer.RefusalAsync([.. Arguments, .. options], hardware: Hardware);
 
     public async Task StopAsync()
     {
