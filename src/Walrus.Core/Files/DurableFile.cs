@@ -42,6 +42,32 @@ public static partial class DurableFile
         SyncFolder(folder);
     }
 
+    /// <summary>
+    /// Atomically replaces or creates a text file, and its folder if necessary. After a crash, it has either the old or the new text.
+    /// Several processes may do this at once.
+    /// </summary>
+    internal static void Replace(string path, string text, UnixFileMode? mode = null)
+    {
+        string unfinished = $"{path}.{Path.GetRandomFileName()}";
+        Create(unfinished, System.Text.Encoding.UTF8.GetBytes(text), mode);
+        Overwrite(unfinished, path);
+    }
+
+    /// <summary>
+    /// Atomically replaces or creates a file that has one writer. The draft is always <c>PATH.new</c>, so crashes leave at most one.
+    /// </summary>
+    internal static void Replace(string path, Action<Stream> write)
+    {
+        string unfinished = $"{path}.new";
+        using (FileStream stream = File.Create(unfinished))
+        {
+            write(stream);
+            Sync(stream);
+        }
+
+        Overwrite(unfinished, path);
+    }
+
     /// <summary>Durably creates a folder and any missing parent folders.</summary>
     public static void CreateFolder(string path)
     {
@@ -85,6 +111,12 @@ public static partial class DurableFile
 
         // The move throws if the name already exists. It also works on file systems without hard links.
         PortableFile.Move(unfinished, path, overwrite: false);
+    }
+
+    private static void Overwrite(string unfinished, string path)
+    {
+        PortableFile.Move(unfinished, path, overwrite: true);
+        SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
     }
 
     private static FileStream CreateNew(string path, UnixFileMode? mode)

@@ -10,7 +10,6 @@ internal sealed class UploadFiles(string folder)
 {
     private const string RecordExtension = ".json";
     private const string BodyExtension = ".body";
-    private const string NewExtension = ".new";
 
     /// <summary>Loads the uploads that a previous process left. Uploads without a readable record are deleted.</summary>
     public IEnumerable<(string Id, UploadRecord Record)> Load()
@@ -40,15 +39,7 @@ internal sealed class UploadFiles(string folder)
     public void Save(string id, UploadRecord record)
     {
         DurableFile.CreateFolder(folder);
-        string path = RecordOf(id), fresh = path + NewExtension;
-        using (FileStream stream = new(fresh, FileMode.Create, FileAccess.Write))
-        {
-            JsonSerializer.Serialize(stream, record);
-            DurableFile.Sync(stream);
-        }
-
-        PortableFile.Move(fresh, path, overwrite: true);
-        DurableFile.SyncFolder(folder);
+        DurableFile.Replace(RecordOf(id), stream => JsonSerializer.Serialize(stream, record));
     }
 
     public void Delete(string id)

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Walrus.Core.Files;
 
 namespace Walrus.Hosting.Backups;
 
@@ -33,7 +34,7 @@ internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
             if (!Directory.Exists(data) || Find(data)?.Taken > taken)
                 return;
             BackupRecord record = new(taken, [.. keys.Values.Select(KeyFiles.Fingerprint)]);
-            LocalLedgerStore.Replace(FileIn(data), JsonSerializer.Serialize(record, BackupArchive.Json));
+            DurableFile.Replace(FileIn(data), JsonSerializer.Serialize(record, BackupArchive.Json));
             // Make the file readable by everyone, so that the server can read it even if root took the backup.
             if (!OperatingSystem.IsWindows())
                 File.SetUnixFileMode(FileIn(data), File.GetUnixFileMode(FileIn(data)) | UnixFileMode.GroupRead | UnixFileMode.OtherRead);

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Npgsql;
 using Walrus.Core.Files;
 using Walrus.Hosting.Options;
@@ -127,21 +126,12 @@ internal sealed class LocalLedgerStore(ServerOptions options) : LedgerStore(opti
         return folder;
     }
 
-    /// <summary>Replaces a small file atomically.</summary>
-    public static void Replace(string file, string text)
-    {
-        string next = $"{file}.{Path.GetRandomFileName()}";
-        DurableFile.Create(next, Encoding.UTF8.GetBytes(text));
-        PortableFile.Move(next, file, overwrite: true);
-        DurableFile.SyncFolder(Path.GetDirectoryName(file)!);
-    }
-
     protected override async Task<string?> ReadNoteAsync(CancellationToken cancellationToken) =>
         Path.Combine(Place, Note) is var file && File.Exists(file) ? await File.ReadAllTextAsync(file, cancellationToken) : null;
 
     protected override Task WriteNoteAsync(string note, CancellationToken cancellationToken)
     {
-        Replace(Path.Combine(Place, Note), note);
+        DurableFile.Replace(Path.Combine(Place, Note), note);
         return Task.CompletedTask;
     }
 }

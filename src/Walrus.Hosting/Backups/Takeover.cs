@@ -78,7 +78,7 @@ internal sealed class Takeover(ServerOptions options)
     public void RememberNames()
     {
         if (NamesFile is { } file && (IsNewFolder || File.Exists(file)))
-            LocalLedgerStore.Replace(file, NamesDatabase ?? "");
+            DurableFile.Replace(file, NamesDatabase ?? "");
     }
 
     /// <summary>Checks S3's PostgreSQL database the first time that a restored data folder starts with one.</summary>

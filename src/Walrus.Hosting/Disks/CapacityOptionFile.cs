@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Core.Files;
 
 namespace Walrus.Hosting.Disks;
 
@@ -19,11 +20,8 @@ internal sealed class CapacityOptionFile(string? dataFolder)
         if (Find(node) == bytes)
             return;
         Values[node] = bytes;
-        if (_path is null)
-            return;
-        string unfinished = $"{_path}.new";
-        File.WriteAllLines(unfinished, Values.Select(static entry => $"{entry.Value} {entry.Key}"));
-        File.Move(unfinished, _path, overwrite: true);
+        if (_path is not null)
+            DurableFile.Replace(_path, string.Concat(Values.Select(static entry => $"{entry.Value} {entry.Key}\n")));
     }
 
     private Dictionary<string, ulong> Load()

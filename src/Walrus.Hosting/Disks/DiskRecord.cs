@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Walrus.Hosting.Backups;
+using Walrus.Core.Files;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Disks;
 
@@ -112,7 +112,7 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
     {
         string json = JsonSerializer.Serialize(this, Format);
         if (json != _saved)
-            LocalLedgerStore.Replace(FileIn(data), json);
+            DurableFile.Replace(FileIn(data), json);
         _saved = json;
     }
 }

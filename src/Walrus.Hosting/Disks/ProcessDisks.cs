@@ -1,5 +1,5 @@
+using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
-using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Storage;
 using Walrus.Storage.Devices;
@@ -154,7 +154,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
                 throw new OptionException($"The blank disk at {lost.Folder} is not used. {obstacle}");
         }
 
-        LocalLedgerStore.Replace(DiskFolders.Label(blank.Folder), LabelOf(blank));
+        DurableFile.Replace(DiskFolders.Label(blank.Folder), LabelOf(blank));
         await OpenTenantsAsync(blank);
         TakeIntoService(blank, lost);
         return true;
@@ -326,7 +326,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         try
         {
             if (!File.Exists(file) || File.ReadAllText(file) != id)
-                LocalLedgerStore.Replace(file, id);
+                DurableFile.Replace(file, id);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

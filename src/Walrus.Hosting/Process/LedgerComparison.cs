@@ -1,5 +1,6 @@
 using System.Globalization;
 using Walrus.Core.Bcs;
+using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Backups;
@@ -50,7 +51,7 @@ internal sealed class LedgerComparison(ServerOptions options)
 
         // A restore permits missing blocks only once. If an old copy of the ledger is put back later, it is rejected again.
         if (outcome.NewRestore is { } time && LastRestoreFile is { } file)
-            LocalLedgerStore.Replace(file, time.ToString("O", CultureInfo.InvariantCulture));
+            DurableFile.Replace(file, time.ToString("O", CultureInfo.InvariantCulture));
         return outcome.Ahead.Count > 0;
     }
 

@@ -1,5 +1,5 @@
 using Walrus.Core.Bcs;
-using Walrus.Hosting.Backups;
+using Walrus.Core.Files;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Blocks;
 
@@ -45,7 +45,7 @@ internal sealed class RewoundBookmarks
         IEnumerable<BlockHeader> rewoundBefore = _targets.Keys.Where(earlier => lost.Contains(_targets[earlier]));
         foreach (BlockHeader bookmark in rewoundBefore.Concat(lost).ToList())
             _targets[bookmark] = end;
-        LocalLedgerStore.Replace(_file, string.Concat(_targets.Select(static pair => $"{ToHex(pair.Key)}{ToHex(pair.Value)}\n")));
+        DurableFile.Replace(_file, string.Concat(_targets.Select(static pair => $"{ToHex(pair.Key)}{ToHex(pair.Value)}\n")));
         return true;
     }
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Walrus.Hosting.Backups;
+using Walrus.Core.Files;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Storage;
@@ -42,5 +42,5 @@ internal sealed record RecoveryFolder(string Disk)
             : null;
 
     public void RecordTakeover(DateTimeOffset time) =>
-        LocalLedgerStore.Replace(TakeoverFile, time.ToString("O", CultureInfo.InvariantCulture));
+        DurableFile.Replace(TakeoverFile, time.ToString("O", CultureInfo.InvariantCulture));
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Walrus.Core.Files;
 
 namespace Walrus.Hosting.Serving;
@@ -11,9 +10,6 @@ internal static class PrivateFile
     {
         if (File.Exists(file) && File.ReadAllText(file) == text)
             return;
-        string next = $"{file}.{Path.GetRandomFileName()}";
-        DurableFile.Create(next, Encoding.UTF8.GetBytes(text), UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        PortableFile.Move(next, file, overwrite: true);
-        DurableFile.SyncFolder(Path.GetDirectoryName(file)!);
+        DurableFile.Replace(file, text, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 }

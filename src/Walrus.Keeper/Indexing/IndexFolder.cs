@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Walrus.Core.Files;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
@@ -61,8 +62,8 @@ internal sealed class IndexFolder(KeeperDependencies parts)
     public void SaveCursor(ChainBlock block)
     {
         Directory.CreateDirectory(_root);
-        File.WriteAllText($"{CursorFile}.new", FormattableString.Invariant($"{block.Number} {Hex.Of(block.Hash)} {block.Time}"));
-        File.Move($"{CursorFile}.new", CursorFile, overwrite: true);
+        string text = FormattableString.Invariant($"{block.Number} {Hex.Of(block.Hash)} {block.Time}");
+        DurableFile.Replace(CursorFile, file => file.Write(Encoding.UTF8.GetBytes(text)));
     }
 
     /// <summary>Deletes the state that was read from the chain. Uploads are kept, because their orders may reappear.</summary>

@@ -160,10 +160,7 @@ internal sealed class TranscriptFiles(string folder)
     {
         ArgumentNullException.ThrowIfNull(transcript);
         Directory.CreateDirectory(folder);
-        string path = PathOf(new Epoch(transcript.Epoch)), unfinished = path + ".part";
-        using (FileStream json = File.Create(unfinished))
-            transcript.Write(json);
-        PortableFile.Move(unfinished, path, overwrite: true);
+        DurableFile.Replace(PathOf(new Epoch(transcript.Epoch)), transcript.Write);
         foreach (string old in Directory.GetFiles(folder, Prefix + "*").Where(path => EpochOf(path) + Kept <= transcript.Epoch))
             File.Delete(old);
     }

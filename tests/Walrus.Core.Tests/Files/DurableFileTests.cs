@@ -30,6 +30,24 @@ public sealed class DurableFileTests : IDisposable
     }
 
     [Fact]
+    public void Replace_keeps_the_old_contents_until_the_new_ones_are_complete()
+    {
+        string file = Path.Combine(_folder, "note");
+        DurableFile.Replace(file, "first");
+        DurableFile.Replace(file, "second");
+        Assert.Throws<IOException>(() => DurableFile.Replace(file, static stream =>
+        {
+            stream.Write("an unfinished text"u8);
+            throw new IOException("The disk is full.");
+        }));
+        Assert.Equal("second", File.ReadAllText(file));
+
+        DurableFile.Replace(file, static stream => stream.Write("third"u8));
+        Assert.Equal("third", File.ReadAllText(file));
+        Assert.Equal([file], Directory.GetFiles(_folder));
+    }
+
+    [Fact]
     [LinuxOnly]
     public void Syncing_a_missing_folder_throws()
     {

@@ -1,4 +1,4 @@
-using Walrus.Hosting.Backups;
+using Walrus.Core.Files;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
@@ -24,6 +24,6 @@ internal sealed class DiscardedCopies(string data)
     public void Add(IReadOnlyCollection<string> entries)
     {
         if (entries.Count > 0)
-            LocalLedgerStore.Replace(_file, string.Concat(Entries.Union(entries).Select(static entry => $"{entry}\n")));
+            DurableFile.Replace(_file, string.Concat(Entries.Union(entries).Select(static entry => $"{entry}\n")));
     }
 }

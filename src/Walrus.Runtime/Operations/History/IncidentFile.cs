@@ -30,14 +30,7 @@ internal sealed partial class IncidentFile(HistoryFolder folder, ILogger<Inciden
     {
         if (folder.IncidentFile is not { } path)
             return;
-        string unfinished = $"{path}.new";
-        using (FileStream file = File.Create(unfinished))
-        {
-            JsonSerializer.Serialize(file, incidents, ApiJson.Writing.GetTypeInfo(typeof(SavedIncidents)));
-            DurableFile.Sync(file);
-        }
-
-        PortableFile.Move(unfinished, path, overwrite: true);
+        DurableFile.Replace(path, file => JsonSerializer.Serialize(file, incidents, ApiJson.Writing.GetTypeInfo(typeof(SavedIncidents))));
     }
 
     [LoggerMessage(1, LogLevel.Warning, "The incidents in {File} cannot be read, so the timeline starts empty: {Cause}")]

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Files;
 
@@ -32,7 +33,7 @@ internal sealed partial class OutlookHistory(string? file, ILogger<OutlookHistor
         return _series.GetValueOrDefault(name) is [.., var last] ? last.Left : null;
     }
 
-    /// <summary>Saves the readings. The file is not synced, because losing it only delays the forecasts.</summary>
+    /// <summary>Saves the readings if they have changed.</summary>
     public void Save()
     {
         if (file is null || _series is null || !_hasChanged)
@@ -40,10 +41,8 @@ internal sealed partial class OutlookHistory(string? file, ILogger<OutlookHistor
         IEnumerable<string> lines =
             from series in _series
             from reading in series.Value
-            select string.Create(CultureInfo.InvariantCulture, $"{reading.At.ToUnixTimeSeconds()} {reading.Left} {series.Key}");
-        string unfinished = $"{file}.new";
-        File.WriteAllLines(unfinished, lines);
-        PortableFile.Move(unfinished, file, overwrite: true);
+            select string.Create(CultureInfo.InvariantCulture, $"{reading.At.ToUnixTimeSeconds()} {reading.Left} {series.Key}\n");
+        DurableFile.Replace(file, stream => stream.Write(Encoding.UTF8.GetBytes(string.Concat(lines))));
         _hasChanged = false;
     }
 
