@@ -96,7 +96,7 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
 
     private async Task<int> WriteHandoversAsync(Stream entry, CancellationToken cancellationToken)
     {
-        string folder = Path.Combine(data, "checkpoints");
+        string folder = new DataFolder(data).Checkpoints;
         if (!Directory.Exists(folder))
             return 0;
 

@@ -58,5 +58,5 @@ internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
         }
     }
 
-    private static string FileIn(string data) => Path.Combine(data, "last-backup");
+    private static string FileIn(string data) => new DataFolder(data).LastBackup;
 }

@@ -37,7 +37,7 @@ internal sealed class RunningS3 : IDisposable
     /// </summary>
     public static RunningS3? Find(ServerOptions options, TimeProvider time)
     {
-        if (options.DataFolder is not { } data || Path.Combine(data, "s3.env") is var file && !File.Exists(file))
+        if (options.DataFolder is not { } data || new DataFolder(data).S3Environment is var file && !File.Exists(file))
             return null;
 
         ILookup<string, string> lines = File.ReadLines(file)

@@ -42,7 +42,7 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
     /// <returns>The log's new folder, or null if the log was not moved.</returns>
     public async Task<string?> SetOtherEventsAsideAsync(string data, string suffix, LedgerStore old, CancellationToken cancellationToken)
     {
-        string events = Path.Combine(data, "ledger", "events"), aside = Path.Combine(events, suffix);
+        string events = new DataFolder(data).Events, aside = Path.Combine(events, suffix);
         if (!Directory.Exists(events) || Header is not { } header || await LeadsToAsync(old, header, cancellationToken))
             return null;
         DurableFile.CreateFolder(aside);
@@ -58,7 +58,7 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
         Epoch end = (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header.Epoch ?? default;
         foreach (SavedHandover handover in Handovers.Where(handover => handover.Epoch < end))
         {
-            await using LocalCheckpointStore checkpoints = new(Path.Combine(data, "checkpoints"));
+            await using LocalCheckpointStore checkpoints = new(new DataFolder(data).Checkpoints);
             await checkpoints.PutHandoverAsync(handover.Epoch, handover.Bytes);
         }
 

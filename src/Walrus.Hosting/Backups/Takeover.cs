@@ -14,9 +14,7 @@ namespace Walrus.Hosting.Backups;
 /// </summary>
 internal sealed class Takeover(ServerOptions options)
 {
-    private string? ConsentFile => options.DataFolder is { } data ? Path.Combine(data, "took-over") : null;
-
-    private string? NamesFile => options.DataFolder is { } data ? Path.Combine(data, "restored-names") : null;
+    private string? NamesFile => options.Data?.RestoredNames;
 
     /// <summary>The PostgreSQL database that holds S3's catalog, or null if the catalog is in the data folder.</summary>
     private string? NamesDatabase => S3Parts.PostgresOf(options) is null ? null : S3Parts.OpenCatalog(options)!.Place;
@@ -29,11 +27,10 @@ internal sealed class Takeover(ServerOptions options)
     /// <summary>
     /// Whether the operator has confirmed, now or since the last start, that this data folder replaces the original server.
     /// </summary>
-    public bool IsAllowed => options.TakesOver || File.Exists(ConsentFile);
+    public bool IsAllowed => options.TakesOver || options.Data is { TookOver.IsSet: true };
 
     /// <summary>Whether no server has run in the data folder.</summary>
-    public bool IsNewFolder => options.DataFolder is not { } data
-        || !(HasOwnCheckpoints(Path.Combine(data, "checkpoints")) || Directory.Exists(Path.Combine(data, "ledger", "events")));
+    public bool IsNewFolder => options.Data is not { } data || !(HasOwnCheckpoints(data.Checkpoints) || Directory.Exists(data.Events));
 
     /// <summary>Builds the error message for a description such as "the slivers in …".</summary>
     public static string Explain(string data) =>
@@ -63,15 +60,8 @@ internal sealed class Takeover(ServerOptions options)
     /// <summary>Records <c>--take-over</c> in the data folder, so that it stays in effect until a start has succeeded.</summary>
     public void Remember()
     {
-        if (options.TakesOver && ConsentFile is { } file && !File.Exists(file))
-            DurableFile.Create(file, []);
-    }
-
-    /// <summary>Removes the recorded flag. Stores that the data folder has not opened by now require the flag again.</summary>
-    public void Forget()
-    {
-        if (File.Exists(ConsentFile))
-            File.Delete(ConsentFile);
+        if (options.TakesOver)
+            options.Data?.TookOver.Set();
     }
 
     /// <summary>Records in a new data folder which database the restore uses for S3's catalog.</summary>

@@ -21,8 +21,7 @@ internal sealed class SliverAccounts(ServerOptions options)
     }
 
     /// <summary>Returns the folder of a node's index, or null if there is no data folder.</summary>
-    public static string? IndexFolder(ServerOptions options, string node) =>
-        options.DataFolder is { } data ? Path.Combine(data, "azure-index", node) : null;
+    public static string? IndexFolder(ServerOptions options, string node) => options.Data?.AzureIndex(node);
 
     /// <summary>
     /// Returns a node's in-use markers. They are outside the node's own prefix, so that a copy of its slivers does not appear to be in use.

@@ -18,16 +18,14 @@ namespace Walrus.Hosting.Clusters;
 /// </summary>
 internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, TextWriter console)
 {
-    private const string NameFile = "node-name";
-
     /// <summary>Adds the node name that this data folder used before, unless the options specify a node.</summary>
     /// <exception cref="OptionException">The folder holds several nodes.</exception>
     public static ServerOptions RecallName(ServerOptions options)
     {
-        if (options.HostsOneNode || !options.Roles.HasFlag(ServerRoles.Node) || options.DataFolder is not { } data)
+        if (options.HostsOneNode || !options.Roles.HasFlag(ServerRoles.Node) || options.Data is not { } data)
             return options;
-        if (File.Exists(Path.Combine(data, NameFile)))
-            return options with { NodeName = File.ReadAllText(Path.Combine(data, NameFile)).Trim() };
+        if (File.Exists(data.NodeName))
+            return options with { NodeName = File.ReadAllText(data.NodeName).Trim() };
         string[] stores = [.. DiskFolders.ListStores(options).DistinctBy(Path.GetFileName)];
         string slivers = options.Disks is null ? StorageFactory.SliverFolder(options) : "--disks";
         return stores.Length <= 1
@@ -82,8 +80,8 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
         if (options.NodeTls == true)
             url = new UriBuilder(url) { Scheme = Uri.UriSchemeHttps }.Uri;
         AnnouncedNode node = await registry.AnnounceAsync(new(name, url, address, ProcessNodes.FindCapacity(options)), cancellationToken);
-        if (options.DataFolder is { } data)
-            Remember(Path.Combine(data, NameFile), node.Name);
+        if (options.Data is { } data)
+            Remember(data.NodeName, node.Name);
         await console.WriteLineAsync($"node name            {node.Name}");
         return node;
     }

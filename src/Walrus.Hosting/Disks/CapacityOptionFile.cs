@@ -9,7 +9,7 @@ namespace Walrus.Hosting.Disks;
 /// </summary>
 internal sealed class CapacityOptionFile(string? dataFolder)
 {
-    private readonly string? _path = dataFolder is null ? null : Path.Combine(dataFolder, "capacity.txt");
+    private readonly string? _path = dataFolder is null ? null : new DataFolder(dataFolder).Capacity;
 
     private Dictionary<string, ulong> Values => field ??= Load();
 

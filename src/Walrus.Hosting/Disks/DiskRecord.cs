@@ -73,7 +73,7 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
     /// <summary>Whether the network had compact blobs. The disks are checked before the ledger can be read.</summary>
     public bool HasCompactBlobs { get; set; }
 
-    public static string FileIn(string data) => Path.Combine(data, "disks.json");
+    public static string FileIn(string data) => new DataFolder(data).Disks;
 
     /// <exception cref="OptionException">The file is damaged.</exception>
     public static DiskRecord Read(string data)

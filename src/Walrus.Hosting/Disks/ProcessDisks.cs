@@ -31,7 +31,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
 
     private DiskReplacement Replacement => new(_record, _disks, _estimatedShards, _totalShards);
 
-    private string IndexesFolder => Path.Combine(_data, "indexes");
+    private string IndexesFolder => new DataFolder(_data).Indexes;
 
     /// <summary>
     /// Throws if the slivers are on other disks, so that omitting the option by mistake does not rebuild them in the data folder.

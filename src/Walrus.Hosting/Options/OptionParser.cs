@@ -63,7 +63,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             ClockCatchUp = Get(OptionTable.ClockCatchUp),
             PublicUrl = Get(OptionTable.PublicUrl),
             NodeTls = Get(OptionTable.NodeTls),
-            KeysFolder = Get(OptionTable.Keys) ?? (folder is null ? null : Path.Combine(folder, "keys")),
+            KeysFolder = Get(OptionTable.Keys) ?? (folder is null ? null : new DataFolder(folder).Keys),
             GenesisFile = Get(OptionTable.Genesis),
             Journal = Get(OptionTable.Journal) ?? (secret is null ? kept : StorageKind.Postgres),
             LedgerFolder = Get(OptionTable.LedgerFolder) is { } ledger ? Path.GetFullPath(ledger) : null,

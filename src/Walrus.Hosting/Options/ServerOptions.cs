@@ -87,6 +87,9 @@ public sealed record ServerOptions
     /// <summary>The folder for persistent data, or null to keep everything in memory.</summary>
     public required string? DataFolder { get; init; }
 
+    /// <summary>The paths in the data folder, or null if there is none.</summary>
+    internal DataFolder? Data => DataFolder is { } root ? new(root) : null;
+
     /// <summary>The number of storage nodes if this process founds a network, or null for <see cref="DefaultNodes"/>.</summary>
     public required int? Nodes { get; init; }
 

@@ -14,7 +14,7 @@ namespace Walrus.Hosting;
 public static class OrleansDefaults
 {
     /// <summary>Name of the SQLite file in the data folder.</summary>
-    public const string FileName = "grains.db";
+    public const string FileName = DataFolder.GrainStateName;
 
     private const string Clustering = "Orleans:Clustering";
     private const string GrainStorage = "Orleans:GrainStorage:Default";
@@ -54,9 +54,9 @@ public static class OrleansDefaults
         string[] missing = [.. new[] { GrainStorage, Reminders }.Where(section => !configuration.GetSection(section).Exists())];
         if (missing.Length == 0)
             return;
-        string? file = dataFolder is not null && new GrainStateFile(Path.Combine(dataFolder, FileName)).TryPrepare(warn)
-            ? Path.Combine(dataFolder, FileName)
-            : null;
+        string? file = dataFolder is null ? null : new DataFolder(dataFolder).GrainState;
+        if (file is not null && !new GrainStateFile(file).TryPrepare(warn))
+            file = null;
         configuration.AddInMemoryCollection(
             from section in missing
             from setting in file is null ? InMemory() : InSqlite(section, file)

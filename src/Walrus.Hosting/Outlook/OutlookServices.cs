@@ -58,7 +58,7 @@ internal static class OutlookServices
         services.AddSingleton<ISliverDisks>(static provider => provider.GetRequiredService<DiskOutlook>());
         services.AddSingleton(provider => new DataDiskCheck(DiskOutlook.GroupByDisk(users), provider.GetRequiredService<HealthRegistry>()));
         services.AddJob<DataDiskCheck>();
-        services.TryAddHistory(Path.Combine(data, OutlookHistory.FileName));
+        services.TryAddHistory(new DataFolder(data).Outlook);
         services.AddEmergencySpace([new("data", data), new("ledger", StorageFactory.JournalFolder(options))]);
     }
 

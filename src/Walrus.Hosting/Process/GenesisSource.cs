@@ -42,8 +42,7 @@ internal sealed class GenesisSource(ServerOptions options, KeyRing keys)
                 + "which `walrus genesis` writes.");
         }
 
-        if (options.DataFolder is { } folder)
-            FoundingNote.Write(folder);
+        options.Data?.Founding.Set();
         RequireNodeRole();
         NetworkPlan plan = new()
         {

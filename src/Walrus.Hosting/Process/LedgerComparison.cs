@@ -176,7 +176,7 @@ internal sealed class LedgerComparison(ServerOptions options)
         return !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out DateTimeOffset seen) || seen < restored;
     }
 
-    internal string? LastRestoreFile => options.DataFolder is { } data ? Path.Combine(data, "last-restore") : null;
+    private string? LastRestoreFile => options.Data?.LastRestore;
 
     private string Place => options.Journal switch
     {
@@ -205,8 +205,8 @@ internal sealed class LedgerComparison(ServerOptions options)
                 + "Put its ledger back, or found a new network in another folder. Nothing was changed.");
         }
 
-        if (options.DataFolder is { } folder && FoundsFromOptions && !FoundingNote.Exists(folder) && HasKeys(Path.Combine(folder, "keys")))
-            throw new OptionException($"The ledger in {Place} is empty, but {Path.Combine(folder, "keys")} has the keys of a network. "
+        if (options.Data is { } folder && FoundsFromOptions && !folder.Founding.IsSet && HasKeys(folder.Keys))
+            throw new OptionException($"The ledger in {Place} is empty, but {folder.Keys} has the keys of a network. "
                 + "Put its ledger back, or found a new network in another folder. Nothing was changed.");
     }
 
@@ -228,10 +228,10 @@ internal sealed class LedgerComparison(ServerOptions options)
     /// <summary>Rolls back the bookmarks, checkpoints and snapshots that refer to blocks that the ledger has lost.</summary>
     private async Task ContinueFromAsync(BlockHeader? end, List<LedgerTrace> ahead, CancellationToken cancellationToken)
     {
-        new PendingGrace(options).Note();
+        options.Data?.GracePending.Set();
         if (options.DataFolder is { } data)
         {
-            await using LocalCheckpointStore checkpoints = new(Path.Combine(data, "checkpoints"));
+            await using LocalCheckpointStore checkpoints = new(new DataFolder(data).Checkpoints);
             await checkpoints.ForgetFromAsync(end?.Epoch ?? new Epoch(0));
             await using ILedgerJournal journal = OpenJournal()!;
             await new SnapshotFolders(data).RollBackAsync(journal, cancellationToken);

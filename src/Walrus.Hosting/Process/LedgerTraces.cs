@@ -104,7 +104,7 @@ internal sealed class LedgerTraces(ServerOptions options)
 
     private async Task<LedgerTrace?> OfCheckpointsAsync(CancellationToken cancellationToken)
     {
-        string? folder = options.DataFolder is { } data ? Path.Combine(data, "checkpoints") : null;
+        string? folder = options.Data?.Checkpoints;
         if (!Directory.Exists(folder))
             return null;
         await using LocalCheckpointStore checkpoints = new(folder);

@@ -9,11 +9,9 @@ namespace Walrus.Hosting.Process;
 /// <summary>Opens the folders and keys of a process's gateway. S3 shares the spool folder.</summary>
 internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
 {
-    public string SpoolFolder => options.DataFolder is { } folder
-        ? Path.Combine(folder, "spool")
-        : Path.Combine(Path.GetTempPath(), $"walrus-spool-{Environment.ProcessId}");
+    public string SpoolFolder => options.Data?.Spool ?? Path.Combine(Path.GetTempPath(), $"walrus-spool-{Environment.ProcessId}");
 
-    private string? VoucherFolder => options.DataFolder is { } folder ? Path.Combine(folder, "vouchers") : null;
+    private string? VoucherFolder => options.Data?.Vouchers;
 
     /// <summary>
     /// Opens the paying account. Only a gateway that has never run here gets a new key. The first gateway's account is in every genesis.
@@ -29,14 +27,14 @@ internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
     {
         Development = options.Dev ? keys.Development() : null,
         SpoolFolder = SpoolFolder,
-        ChallengeFolder = Path.Combine(options.DataFolder ?? SpoolFolder, "challenges"),
+        ChallengeFolder = new DataFolder(options.DataFolder ?? SpoolFolder).Challenges,
         Vouchers = VoucherFolder is { } folder ? new LocalVoucherStore(folder) : new MemoryVoucherStore(),
         Settlement = new SettlementOptions { BatchBytes = (ulong)options.ReadBatch },
         AdminToken = options.AdminTokenFile is { } file ? OptionFiles.ReadAdminToken(file) : null,
     };
 
     public KeeperDependencies? OpenKeeper() =>
-        options.Keeper is { } keeper ? new KeeperDependencies(keeper, Path.Combine(options.DataFolder ?? SpoolFolder, "keeper")) : null;
+        options.Keeper is { } keeper ? new KeeperDependencies(keeper, new DataFolder(options.DataFolder ?? SpoolFolder).Keeper) : null;
 
     /// <summary>Deletes the partial uploads that a killed process left in the spool.</summary>
     public void SweepSpool()

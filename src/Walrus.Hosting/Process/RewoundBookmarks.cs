@@ -18,7 +18,7 @@ internal sealed class RewoundBookmarks
     /// <exception cref="OptionException">The file is damaged.</exception>
     public RewoundBookmarks(ServerOptions options)
     {
-        _file = options.DataFolder is { } data ? Path.Combine(data, "rewound-bookmarks") : null;
+        _file = options.Data?.RewoundBookmarks;
         try
         {
             foreach (string line in File.Exists(_file) ? File.ReadAllLines(_file) : [])

@@ -48,9 +48,7 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         (_options, _keys, _journal, _given) = (options, keys, journal, given);
         _follower = options.Ledger is null ? null : new FollowerStart(options);
-        _checkpoints = options.DataFolder is { } folder && options.Journal != StorageKind.Memory
-            ? new LocalCheckpointStore(Path.Combine(folder, "checkpoints"))
-            : new MemoryCheckpointStore();
+        _checkpoints = LedgerData is { } data ? new LocalCheckpointStore(data.Checkpoints) : new MemoryCheckpointStore();
     }
 
     /// <summary>The parts that the host is built from.</summary>
@@ -82,8 +80,9 @@ public sealed class ServerProcess : IAsyncDisposable
         // A follower's journal may be empty or behind, so its nodes compare their slivers with the ledger only after it has caught up.
         bool compares = options.Ledger is null || (options.LedgerWasRestored && await FollowerRewind.RunAsync(options, time, cancellation));
         bool restored = compares && await new LedgerComparison(options).RunAsync(cancellation);
-        restored |= new PendingGrace(options).IsNoted;
-        new ReplacementNote(options).WriteIfFlagged();
+        restored |= options.Data is { GracePending.IsSet: true };
+        if (options is { DisksWereReplaced: true, Disks: not null })
+            options.Data?.DisksReplaced.Set();
         KeyRing keys = new(options.KeysFolder, options.Seed);
         Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
         SealedFounding? founding = null;
@@ -155,15 +154,15 @@ public sealed class ServerProcess : IAsyncDisposable
         List<HostedNode> nodes = await _nodes.OpenAsync(planned, cancellationToken);
         await PrepareForRestoresAsync(nodes, time);
         Ed25519Account account = nodes.Count == 0 || Has(ServerRoles.Gateway) ? gateway.OpenAccount() : nodes[0].Node.Account;
-        if (LedgerFolder is { } folder)
-            OpenLedgerFolder(folder, genesis);
+        if (LedgerData is { } data)
+            OpenLedgerFolder(data, genesis);
         _options.Served?.Save(_options);
 
         Parts = new ProcessParts
         {
             Founding = await FoundAsync(genesis, cancellationToken),
             Journal = _journal,
-            Snapshots = LedgerFolder is null ? null : new LocalLedgerSnapshots(Path.Combine(LedgerFolder, "snapshots")),
+            Snapshots = LedgerData is null ? null : new LocalLedgerSnapshots(LedgerData.Snapshots),
             Events = _events,
             Checkpoints = _checkpoints,
             Clock = new NetworkClock(time),
@@ -194,18 +193,18 @@ public sealed class ServerProcess : IAsyncDisposable
         RewoundBookmarks rewound = new(_options);
         foreach (HostedNode hosted in nodes)
             hosted.Node.CorrectBookmark = rewound.Correct;
-        new PendingGrace(_options).EndAfter([.. nodes.Select(static hosted => hosted.Node)]);
+        if (_options.Data is { } data)
+            PendingGrace.EndAfter(data, [.. nodes.Select(static hosted => hosted.Node)]);
         if (_options.Slivers != StorageKind.Azure)
             return;
         SliverAccounts accounts = new(_options);
         _inUseMarks.AddRange(await Task.WhenAll(nodes.Select(hosted => accounts.MarksOf(hosted.Node.Name).AddAsync(time))));
     }
 
-    private void OpenLedgerFolder(string folder, Genesis genesis)
+    private void OpenLedgerFolder(DataFolder data, Genesis genesis)
     {
-        string events = Path.Combine(folder, "events");
-        (_state, _stateObstacle) = StateFolder.TryOpen(Path.Combine(folder, "state"), isExpected: Directory.Exists(events));
-        _events = new LocalEventLog(events, NetworkId.Of(genesis).Bytes) { MaxBytes = _options.EventLogSize ?? long.MaxValue };
+        (_state, _stateObstacle) = StateFolder.TryOpen(data);
+        _events = new LocalEventLog(data.Events, NetworkId.Of(genesis).Bytes) { MaxBytes = _options.EventLogSize ?? long.MaxValue };
     }
 
     /// <summary>Adds the parts that depend on the server's options and folders.</summary>
@@ -213,13 +212,15 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         State = _state,
         StateObstacle = _stateObstacle,
-        JournalScrubBookmark = LedgerFolder is null
+        JournalScrubBookmark = LedgerData is null
             ? common.JournalScrubBookmark
-            : new LocalLedgerBookmark(Path.Combine(_options.DataFolder!, "checkpoints")) { FileName = "scrubbed" },
+            : new LocalLedgerBookmark(LedgerData.Checkpoints) { FileName = "scrubbed" },
         Following = _follower?.Settings,
         SignedBookmark = new StorageFactory(_options).CreateSignedBookmark(),
         ConfirmedBookmark = new StorageFactory(_options).CreateConfirmedBookmark(),
-        EpochSnapshots = LedgerFolder is null || !hasNodes ? null : new(SnapshotsIn("epochs"), SnapshotsIn("certificates")),
+        EpochSnapshots = LedgerData is { } data && hasNodes
+            ? new(new LocalLedgerSnapshots(data.EpochSnapshots), new LocalLedgerSnapshots(data.SnapshotCertificates))
+            : null,
         Consensus = PlanConsensus(),
         Keys = _keys,
         Spending = ProcessSpending.Open(_options, _keys, common.Founding.Genesis),
@@ -237,19 +238,16 @@ public sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>The folder for the ledger's state, events and snapshots, or null if they are kept in memory.</summary>
-    private string? LedgerFolder =>
-        _options.DataFolder is { } folder && _options.Journal != StorageKind.Memory ? Path.Combine(folder, "ledger") : null;
-
-    private LocalLedgerSnapshots SnapshotsIn(string folder) => new(Path.Combine(LedgerFolder!, "snapshots", folder));
+    private DataFolder? LedgerData => _options.Journal == StorageKind.Memory ? null : _options.Data;
 
     /// <summary>Initializes a replicated journal from a snapshot, if the journal is new and no other process shares it.</summary>
     private async Task JoinAsync(Genesis genesis, TimeProvider time, CancellationToken cancellationToken)
     {
         bool isShared = _options.IsCluster && (_options.Journal != StorageKind.Local || _options.LedgerFolder is not null);
-        if (!_options.JoinsFromSnapshot || isShared || LedgerFolder is null || await _journal.GetHeadAsync(cancellationToken) > 1)
+        if (!_options.JoinsFromSnapshot || isShared || LedgerData is null || await _journal.GetHeadAsync(cancellationToken) > 1)
             return;
         // A follower from an earlier release has snapshots but no journal. It replays the ledger instead, which preserves its events.
-        LocalLedgerSnapshots snapshots = SnapshotsIn("");
+        LocalLedgerSnapshots snapshots = new(LedgerData.Snapshots);
         if ((await snapshots.ListAsync(cancellationToken)).Any(static position => position != EpochSnapshots.JoinedPosition))
             return;
         LedgerFounding founding = new(genesis, new BlsAggregateVerifier());
@@ -266,7 +264,7 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private ConsensusDependencies PlanConsensus() => new()
     {
-        Device = new(() => _options.DataFolder is { } data ? new LocalDevice(Path.Combine(data, "consensus")) : new MemoryDevice()),
+        Device = new(() => _options.Data is { } data ? new LocalDevice(data.Consensus) : new MemoryDevice()),
         KeysFolder = _options.KeysFolder ?? _options.DataFolder,
         Connector = _votes,
         Peers = new PeerAddresses(_options.Peers),
@@ -279,10 +277,10 @@ public sealed class ServerProcess : IAsyncDisposable
     private async Task<LedgerFounding> FoundAsync(Genesis genesis, CancellationToken cancellationToken)
     {
         LedgerFounding founding = new(genesis, new RememberingAggregateVerifier(new BlsAggregateVerifier()));
-        if (_options.DataFolder is { } data && FoundingNote.Exists(data))
+        if (_options.Data is { Founding.IsSet: true } data)
         {
             await founding.FoundAsync(_journal, cancellationToken);
-            FoundingNote.Remove(data);
+            data.Founding.Clear();
         }
 
         return founding;

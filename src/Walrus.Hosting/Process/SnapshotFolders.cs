@@ -13,9 +13,9 @@ namespace Walrus.Hosting.Process;
 /// <summary>The ledger's snapshots in a data folder.</summary>
 internal sealed class SnapshotFolders(string data)
 {
-    private readonly string _root = Path.Combine(data, "ledger", "snapshots");
+    private readonly DataFolder _data = new(data);
 
-    private IEnumerable<string> StateFolders => new[] { _root, Path.Combine(_root, "epochs") }.Where(Directory.Exists);
+    private IEnumerable<string> StateFolders => new[] { _data.Snapshots, _data.EpochSnapshots }.Where(Directory.Exists);
 
     /// <summary>
     /// Returns whether a journal contains a snapshot's last block. A block's hash covers all earlier blocks, so those need not be compared.
@@ -33,12 +33,12 @@ internal sealed class SnapshotFolders(string data)
     public FileStream Open(long position)
     {
         string name = SnapshotFile.Name(position);
-        string folder = StateFolders.FirstOrDefault(candidate => File.Exists(Path.Combine(candidate, name)), _root);
+        string folder = StateFolders.FirstOrDefault(candidate => File.Exists(Path.Combine(candidate, name)), _data.Snapshots);
         return new FileStream(Path.Combine(folder, name), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
     }
 
     public async Task AddAsync(long position, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken) =>
-        await new LocalLedgerSnapshots(_root).WriteAsync(position, frames, cancellationToken);
+        await new LocalLedgerSnapshots(_data.Snapshots).WriteAsync(position, frames, cancellationToken);
 
     /// <summary>
     /// Deletes the snapshots whose last block is not in the restored journal. If they were kept, they would appear newer than the snapshots
@@ -53,7 +53,7 @@ internal sealed class SnapshotFolders(string data)
                 SnapshotHeader? header = await FindHeaderAsync(snapshot, cancellationToken);
                 if (header is not null && await MatchesAsync(header, journal, cancellationToken))
                     continue;
-                Delete(Path.Combine(_root, "certificates"), snapshot.Position);
+                Delete(_data.SnapshotCertificates, snapshot.Position);
                 Delete(folder, snapshot.Position);
             }
         }

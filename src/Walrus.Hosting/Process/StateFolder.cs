@@ -57,15 +57,15 @@ internal sealed class StateFolder : IStateFolder, IDisposable
     /// disk.
     /// </summary>
     /// <exception cref="StateStoreException">The store cannot be opened, and the state is too large for memory.</exception>
-    public static (StateFolder? Folder, string? Obstacle) TryOpen(string folder, bool isExpected)
+    public static (StateFolder? Folder, string? Obstacle) TryOpen(DataFolder data)
     {
         if (!RocksLibrary.TryLoad())
             return (null, "RocksDB is not available on this platform.");
         try
         {
-            return (new StateFolder(folder, isExpected), null);
+            return (new StateFolder(data.State, isExpected: Directory.Exists(data.Events)), null);
         }
-        catch (Exception failure) when ((failure is StateStoreException or StorageException || IsOfFiles(failure)) && IsSmall(folder))
+        catch (Exception failure) when ((failure is StateStoreException or StorageException || IsOfFiles(failure)) && IsSmall(data))
         {
             return (null, failure.Message);
         }
@@ -133,11 +133,7 @@ internal sealed class StateFolder : IStateFolder, IDisposable
     /// <summary>
     /// Returns whether the state fits in memory. The snapshots and events are counted too, because the store may be missing.
     /// </summary>
-    private static bool IsSmall(string folder)
-    {
-        string ledger = Path.GetDirectoryName(folder)!;
-        return SizeOf(folder) + SizeOf(Path.Combine(ledger, "snapshots")) + SizeOf(Path.Combine(ledger, "events")) < FitsInMemoryBytes;
-    }
+    private static bool IsSmall(DataFolder data) => SizeOf(data.State) + SizeOf(data.Snapshots) + SizeOf(data.Events) < FitsInMemoryBytes;
 
     private static long SizeOf(string folder) => Directory.Exists(folder)
         ? new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Length)

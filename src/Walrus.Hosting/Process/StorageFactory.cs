@@ -55,12 +55,12 @@ internal sealed class StorageFactory(ServerOptions options)
     /// <summary>Creates the record of how much of this process's fee budget is spent.</summary>
     public ILedgerBookmark CreateFeeBookmark() => CreateProcessBookmark("fees");
 
-    private ILedgerBookmark CreateProcessBookmark(string name) => options.DataFolder is { } data && options.Journal != StorageKind.Memory
-        ? new LocalLedgerBookmark(Path.Combine(data, "checkpoints")) { FileName = name, IsSynced = true }
+    private ILedgerBookmark CreateProcessBookmark(string name) => options.Data is { } data && options.Journal != StorageKind.Memory
+        ? new LocalLedgerBookmark(data.Checkpoints) { FileName = name, IsSynced = true }
         : new MemoryLedgerBookmark();
 
     /// <summary>Returns the folder of a local journal.</summary>
-    public static string JournalFolder(ServerOptions options) => options.LedgerFolder ?? Path.Combine(options.DataFolder!, "ledger");
+    public static string JournalFolder(ServerOptions options) => options.LedgerFolder ?? options.Data!.Ledger;
 
     /// <summary>Returns the folder that contains each node's local sliver store if <c>--disks</c> is not set.</summary>
     public static string SliverFolder(ServerOptions options) => DiskFolders.Slivers(options.DataFolder!);

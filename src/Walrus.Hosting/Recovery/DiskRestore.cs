@@ -76,7 +76,7 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         if (hasNames)
             Keep(await catalog.MoveAsideAsync(Aside));
         if (HasBucketsKey())
-            await new RecoveredNames(Path.Combine(Options.DataFolder!, "s3")).WriteAsync(CopyAsync);
+            await new RecoveredNames(Options.Data!.S3).WriteAsync(CopyAsync);
         return 0;
 
         Task CopyAsync(Stream file) =>

@@ -34,7 +34,7 @@ internal static class RecoveredDisks
         foreach (KnownDisk unlisted in lost.FindAll(static disk => !disk.IsReleased))
         {
             progress.Warn($"disk-{unlisted.Number} was at {unlisted.Folder}, and is not listed. If it still works, add it to --disks.");
-            Place(unlisted, DiskFolders.Normalize(Path.Combine(data, $"lost-disk-{unlisted.Number}")));
+            Place(unlisted, DiskFolders.Normalize(new DataFolder(data).LostDisk(unlisted.Number)));
         }
 
         return record with { Disks = [.. placed.OrderBy(static disk => disk.Number)] };

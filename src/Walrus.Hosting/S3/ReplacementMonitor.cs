@@ -10,24 +10,23 @@ using Walrus.S3.Maintenance.Moving;
 namespace Walrus.Hosting.S3;
 
 /// <summary>
-/// Stops S3 from packing, merging and converting blobs while the <see cref="ReplacementNote"/> file exists. Removes that file once every
+/// Stops S3 from packing, merging and converting blobs while <see cref="DataFolder.DisksReplaced"/> is set. Clears it once every
 /// node of this process has recovered all of its blobs.
 /// </summary>
 internal sealed class ReplacementMonitor : IJob
 {
-    private readonly ReplacementNote _note;
+    private readonly Marker _note;
     private readonly LocalNodes _nodes;
     private readonly NodeHealers _healers;
     private readonly CommitteeDirectory _committees;
     private volatile bool _isPaused = true;
 
-    public ReplacementMonitor(
-        ReplacementNote note, HealthRegistry registry, LocalNodes nodes, NodeHealers healers, CommitteeDirectory committees)
+    public ReplacementMonitor(Marker note, HealthRegistry registry, LocalNodes nodes, NodeHealers healers, CommitteeDirectory committees)
     {
         (_note, _nodes, _healers, _committees) = (note, nodes, healers, committees);
         string reason = "Disks were replaced, so S3 packs, merges and converts nothing until the nodes have recovered every blob. "
             + "If the earlier disks still exist, list both sets in --disks. "
-            + $"If they are lost for good, confirm that by deleting the file {note.FilePath}.";
+            + $"If they are lost for good, confirm that by deleting the file {note.Path}.";
         registry.Watch(MovePause.DisksReplaced, () => _isPaused ? reason : null);
     }
 
@@ -37,15 +36,18 @@ internal sealed class ReplacementMonitor : IJob
 
     public static void AddIfNoted(IServiceCollection services, ServerOptions options, ProcessParts parts)
     {
-        if (parts.Nodes is not [] && new ReplacementNote(options) is { Exists: true } note)
-            services.AddSingleton(note).AddJob<ReplacementMonitor>();
+        if (parts.Nodes is not [] && options is { Disks: not null, Data.DisksReplaced: { IsSet: true } note })
+        {
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ReplacementMonitor>(provider, note));
+            services.AddJob<ReplacementMonitor>();
+        }
     }
 
     public Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         if (_nodes.All.Where(node => _committees.Find(node.Name) is not null).All(HasHealed))
-            _note.Remove();
-        _isPaused = _note.Exists;
+            _note.Clear();
+        _isPaused = _note.IsSet;
         return Task.FromResult(_isPaused ? StepResult.Done : StepResult.Finished);
     }
 

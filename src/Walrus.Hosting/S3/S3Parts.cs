@@ -51,7 +51,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
 
         string folder = isTemporary
             ? Path.Combine(Path.GetTempPath(), $"walrus-s3-{Path.GetRandomFileName()}")
-            : Path.Combine(options.DataFolder ?? spoolFolder, "s3");
+            : new DataFolder(options.DataFolder ?? spoolFolder).S3;
         if (Directory.Exists(folder) && !keys.Derives && !File.Exists(keys.BucketsFile))
             return KeyLost($"'{keys.BucketsFile}' is missing, and no new key can open the buckets; restore it from a backup of the keys");
 
@@ -75,7 +75,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
             {
                 IsPortGiven = options.S3Port is not null,
                 PublicUrl = options.S3Url,
-                EnvironmentFile = options.DataFolder is { } data ? Path.Combine(data, "s3.env") : null,
+                EnvironmentFile = options.Data?.S3Environment,
                 IsTemporary = isTemporary,
                 ServesMetrics = options.Roles == ServerRoles.S3,
             }, null);
@@ -96,7 +96,7 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
     public static CatalogBackup? OpenCatalog(ServerOptions options) => PostgresOf(options) switch
     {
         { } postgres => CatalogBackup.ForPostgres(postgres),
-        _ when options.DataFolder is { } data && KeepsNamesLocally(options) => CatalogBackup.ForSqlite(Path.Combine(data, "s3")),
+        _ when options.Data is { } data && KeepsNamesLocally(options) => CatalogBackup.ForSqlite(data.S3),
         _ => null,
     };
 
@@ -115,5 +115,5 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
     /// </summary>
     private static bool KeepsNamesLocally(ServerOptions options) => !options.IsCluster
         || (options.Roles != ServerRoles.All && options.Roles.HasFlag(ServerRoles.S3))
-        || File.Exists(Path.Combine(options.DataFolder!, "s3", "names.db"));
+        || File.Exists(SqliteEngine.FileIn(options.Data!.S3));
 }

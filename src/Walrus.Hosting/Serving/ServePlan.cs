@@ -4,7 +4,6 @@ using Walrus.Client.Files;
 using Walrus.Client.Text;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Tls;
 using Walrus.Storage.Devices;
@@ -74,9 +73,9 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
 
     private static void RequireNew(ServedFolder folder)
     {
-        bool isUsed = Directory.Exists(Path.Combine(folder.Root, "ledger"))
+        bool isUsed = Directory.Exists(new DataFolder(folder.Root).Ledger)
             || (Directory.Exists(folder.KeysFolder) && Directory.EnumerateFiles(folder.KeysFolder, "*.key").Any());
-        if (isUsed && !FoundingNote.Exists(folder.Root))
+        if (isUsed && !new DataFolder(folder.Root).Founding.IsSet)
         {
             throw new OptionException(
                 $"{folder.Root} belongs to a server that `walrus serve` did not found. Start that server as before, with Walrus.Server or "

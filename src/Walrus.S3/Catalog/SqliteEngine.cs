@@ -18,7 +18,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     private const string Settings =
         "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY";
 
-    private readonly string _file = Path.Combine(folder, "names.db");
+    private readonly string _file = FileIn(folder);
 
     // The writer has its own connection, because each commit invalidates the page cache of all other connections.
     private readonly ConcurrentStack<Session> _readers = [], _writers = [];
@@ -40,6 +40,8 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     public string LoadStamp => "(SELECT schema_version FROM pragma_schema_version)";
 
     public string CountTables => "SELECT count(*) FROM sqlite_schema WHERE name = $1";
+
+    public static string FileIn(string folder) => Path.Combine(folder, "names.db");
 
     public string CreateTrigger(string name, string change, string condition, string statements) =>
         $"CREATE TRIGGER {name} AFTER {change} WHEN {condition} BEGIN {statements} END";

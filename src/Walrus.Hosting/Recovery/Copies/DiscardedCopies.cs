@@ -8,7 +8,7 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// </summary>
 internal sealed class DiscardedCopies(string data)
 {
-    private readonly string _file = Path.Combine(data, "discarded-copies");
+    private readonly string _file = new DataFolder(data).DiscardedCopies;
 
     private string[] Entries => File.Exists(_file) ? File.ReadAllLines(_file) : [];
 

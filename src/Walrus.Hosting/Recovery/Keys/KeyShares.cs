@@ -1,5 +1,4 @@
 using Walrus.Client.Json;
-using Walrus.Core.Files;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
@@ -62,12 +61,12 @@ internal sealed class KeyShares(
     private bool? RecallChoice()
     {
         // Without this file, reconnecting an old disk that still holds a key share would turn the feature back on.
-        string note = Path.Combine(options.DataFolder!, "no-keys-on-disks");
-        bool wasOff = File.Exists(note);
-        if (options.KeysOnDisks == true && wasOff)
-            File.Delete(note);
-        if (options.KeysOnDisks == false && !wasOff)
-            DurableFile.Create(note, []);
+        Marker note = options.Data!.NoKeysOnDisks;
+        bool wasOff = note.IsSet;
+        if (options.KeysOnDisks == true)
+            note.Clear();
+        if (options.KeysOnDisks == false)
+            note.Set();
         return options.KeysOnDisks ?? (wasOff ? false : null);
     }
 

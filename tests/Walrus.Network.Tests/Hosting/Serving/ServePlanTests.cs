@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
 using Walrus.S3.Model;
@@ -125,7 +124,7 @@ public sealed class ServePlanTests : IDisposable
         Directory.CreateDirectory(Path.Combine(_site.Folder.Root, "ledger"));
         _site.AssertRefuses(_site.Request(_site.Disks("a")), "did not found");
 
-        FoundingNote.Write(_site.Folder.Root);
+        new DataFolder(_site.Folder.Root).Founding.Set();
         Assert.Equal(1, _site.Plan(_site.Request(_site.Disks("a"))).Nodes);
     }
 

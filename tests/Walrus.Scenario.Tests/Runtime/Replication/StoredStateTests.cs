@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
+using Walrus.Hosting;
 using Walrus.Hosting.Process;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
@@ -184,13 +185,14 @@ public sealed class StoredStateTests : IDisposable
     [Fact]
     public void A_large_ledger_does_not_fall_back_to_memory()
     {
-        string blocked = Path.Combine(_disks.State, "state");
-        File.WriteAllText(blocked, "in the way");
-        Assert.NotNull(StateFolder.TryOpen(blocked, isExpected: true).Obstacle);
-        string snapshots = Directory.CreateDirectory(Path.Combine(_disks.State, "snapshots")).FullName;
+        DataFolder blocked = new(_disks.State);
+        Directory.CreateDirectory(blocked.Ledger);
+        File.WriteAllText(blocked.State, "in the way");
+        Assert.NotNull(StateFolder.TryOpen(blocked).Obstacle);
+        string snapshots = Directory.CreateDirectory(blocked.Snapshots).FullName;
         using (FileStream snapshot = File.Create(Path.Combine(snapshots, "snapshot")))
             snapshot.SetLength(300 << 20);
-        Assert.ThrowsAny<IOException>(() => StateFolder.TryOpen(blocked, isExpected: true));
+        Assert.ThrowsAny<IOException>(() => StateFolder.TryOpen(blocked));
     }
 
     [Fact]
