@@ -6,6 +6,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
+using Walrus.Hosting.Start;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;
@@ -159,7 +160,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         if (!await store.HasJournalAsync(cancellationToken))
             throw new BackupException($"There is no ledger in {store.Place}. {SameOptions}");
 
-        await new LedgerComparison(options).CheckAsync(cancellationToken);
+        await StartSteps.RequireOwnLedgerAsync(options, cancellationToken);
         await using ILedgerJournal journal = store.OpenJournal();
         return await LedgerFounding.FindAsync(journal, cancellationToken)
             ?? throw new BackupException($"The ledger in {store.Place} is empty. {SameOptions}");

@@ -71,21 +71,14 @@ internal sealed class Takeover(ServerOptions options)
             DurableFile.Replace(file, NamesDatabase ?? "");
     }
 
-    /// <summary>Checks S3's PostgreSQL database the first time that a restored data folder starts with one.</summary>
-    /// <exception cref="OptionException">The restore has not used that database.</exception>
-    public void CheckNames()
-    {
-        if (!options.Roles.HasFlag(ServerRoles.S3) || !File.Exists(NamesFile) || NamesDatabase is not { } database)
-            return;
-        if (!options.TakesOver && File.ReadAllText(NamesFile) != database)
-        {
-            throw new OptionException(
-                $"This data folder was restored without {database}, which may hold the S3 names of another server. If they belong to this "
-                + "one, add --take-over. To practice a restore, leave out the connection strings. Nothing was changed.");
-        }
-
-        File.Delete(NamesFile);
-    }
+    /// <summary>
+    /// Returns the database that the restore has used for S3's catalog, and the one that is configured. Returns null unless a restored data
+    /// folder starts with a PostgreSQL database for the first time.
+    /// </summary>
+    public (string Restored, string Configured)? FindNamesDatabase() =>
+        options.Roles.HasFlag(ServerRoles.S3) && File.Exists(NamesFile) && NamesDatabase is { } database
+            ? (File.ReadAllText(NamesFile), database)
+            : null;
 
     /// <summary>
     /// Returns whether a server has used this checkpoint folder. Committee hand-over files do not count, because a restore writes them too.

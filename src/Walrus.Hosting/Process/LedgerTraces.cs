@@ -134,6 +134,9 @@ internal sealed class LedgerTraces(ServerOptions options)
 /// <param name="Bookmark">The bookmark that records that block, or null if it comes from a signed checkpoint.</param>
 internal sealed record LedgerTrace(string Data, BlockHeader? Last, ILedgerBookmark? Bookmark = null)
 {
+    /// <summary>The time of the last block, or the earliest time if that is unknown.</summary>
+    public DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds((long)(Last?.TimestampMs ?? 0));
+
     /// <summary>The store's folder, for slivers on a disk.</summary>
     public string? Folder { get; init; }
 

@@ -11,6 +11,7 @@ using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.S3;
+using Walrus.Hosting.Start;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
@@ -77,12 +78,7 @@ public sealed class ServerProcess : IAsyncDisposable
             options = ClusterEntry.RecallName(options);
         else
             options = RecallOperator(options);
-        // A follower's journal may be empty or behind, so its nodes compare their slivers with the ledger only after it has caught up.
-        bool compares = options.Ledger is null || (options.LedgerWasRestored && await FollowerRewind.RunAsync(options, time, cancellation));
-        bool restored = compares && await new LedgerComparison(options).RunAsync(cancellation);
-        restored |= options.Data is { GracePending.IsSet: true };
-        if (options is { DisksWereReplaced: true, Disks: not null })
-            options.Data?.DisksReplaced.Set();
+        StartPlan start = await StartSteps.RunAsync(options, time, cancellation);
         KeyRing keys = new(options.KeysFolder, options.Seed);
         Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
         SealedFounding? founding = null;
@@ -95,7 +91,7 @@ public sealed class ServerProcess : IAsyncDisposable
         ServerProcess process = new(options, keys, new StorageFactory(options).CreateJournal(), given);
         try
         {
-            await process.OpenAsync(time, restored, cancellation);
+            await process.OpenAsync(time, start, cancellation);
             process.Parts = process.Parts with { SealedFounding = founding?.Seal() };
             return process;
         }
@@ -136,7 +132,7 @@ public sealed class ServerProcess : IAsyncDisposable
         return options with { NodeName = note.Name, NodePort = url.Port, NodeTls = options.NodeTls ?? url.Scheme == Uri.UriSchemeHttps };
     }
 
-    private async Task OpenAsync(TimeProvider time, bool ledgerWasRestored, CancellationToken cancellationToken)
+    private async Task OpenAsync(TimeProvider time, StartPlan start, CancellationToken cancellationToken)
     {
         Genesis genesis = await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken);
         if (_follower is not null)
@@ -147,7 +143,7 @@ public sealed class ServerProcess : IAsyncDisposable
             _inUseMarks.Add(await azure.MarkInUseAsync(time));
         MemberKeys members = new(_keys, genesis) { IsFollower = _follower is not null };
         ProcessGateway gateway = new(_options, members);
-        _nodes = new ProcessNodes(_options, genesis, members, ledgerWasRestored);
+        _nodes = new ProcessNodes(_options, genesis, members, ledgerWasRestored: start.Kind == StartKind.ContinueAfterRestore);
         IReadOnlyList<PlannedNode> planned = _nodes.Plan();
         new Listeners(_options).RequireFree(planned.Select(static node => node.Index));
         gateway.SweepSpool();

@@ -23,6 +23,17 @@ internal sealed class StorageFactory(ServerOptions options)
         _ => new MemoryLedgerJournal(),
     };
 
+    /// <summary>
+    /// Creates the journal, or returns null if it is known to be empty. A local journal would create its folder, and a later <c>mv</c>
+    /// would then move the restored folder inside it.
+    /// </summary>
+    public ILedgerJournal? FindJournal() => options.Journal switch
+    {
+        StorageKind.Memory => null,
+        StorageKind.Local when !Directory.Exists(JournalFolder(options)) => null,
+        _ => CreateJournal(),
+    };
+
     /// <summary>Creates a client for the Azure container that holds the journal.</summary>
     public BlobContainerClient CreateLedgerContainer() =>
         Connect(ServerOptions.AzureName, () => options.AzureSettings.Access.Value.ConnectToBlobs(options.AzureConnection!, ForShortCalls()))

@@ -1,0 +1,44 @@
+namespace Walrus.Hosting.Start;
+
+internal enum StartKind
+{
+    Refuse,
+
+    /// <summary>The ledger is empty, and no data belongs to another one.</summary>
+    Found,
+    Continue,
+    ContinueAfterRestore,
+}
+
+/// <summary>
+/// What a start writes before it opens anything, in the order in which it does so. Each change can be repeated. One that erases a sign of
+/// a restore comes after those that depend on that sign, so the next start finishes an interrupted one.
+/// </summary>
+internal enum StartChange
+{
+    RememberTakeover,
+    AcceptNamesDatabase,
+    DiscardCopies,
+    NoteGrace,
+    ForgetLostBlocks,
+    RewindBookmarks,
+
+    /// <summary>A restore excuses missing blocks only once. An old ledger that is put back later is refused again.</summary>
+    RememberRestore,
+    PauseMoves,
+}
+
+/// <summary>The result of <see cref="StartDecision"/>.</summary>
+internal sealed record StartPlan(StartKind Kind)
+{
+    /// <summary>The message for the operator, if the start is refused.</summary>
+    public string? Refusal { get; init; }
+
+    public IReadOnlyList<StartChange> Changes { get; init; } = [];
+
+    /// <summary>The lines to add to <see cref="DataFolder.DiscardedCopies"/>.</summary>
+    public IReadOnlyList<string> Discards { get; init; } = [];
+
+    /// <summary>The time of the last restore that is known, or null if there has been none.</summary>
+    public DateTimeOffset? LastRestore { get; init; }
+}
