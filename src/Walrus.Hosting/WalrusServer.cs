@@ -197,7 +197,7 @@ public static class WalrusServer
         builder.Services.AddDisks(options, process.Parts);
         builder.Services.AddRecovery(options, process.Parts);
         builder.Services.AddDiskOutlook(options, process.Parts);
-        builder.Services.AddSingleton(ProcessHistory.Locate(options, process.Parts.Clock));
+        builder.Services.AddSingleton(ProcessHistory.Locate(options));
         ReplacementMonitor.AddIfNoted(builder.Services, options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
         ListenerTls? tls = AddTls(builder.Services, options);

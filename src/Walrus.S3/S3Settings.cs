@@ -110,11 +110,8 @@ internal sealed class S3Setup
     /// </summary>
     public bool HasRecoveryCopies { get; set; }
 
-    /// <summary>
-    /// Whether the process was started with <c>--ledger-was-restored</c>. If the catalog and the ledger were rolled back together, S3 has
-    /// no other sign of the restore.
-    /// </summary>
-    public bool LedgerWasRestored { get; init; }
+    /// <summary>The time of the ledger's last restore, as the start has determined it. Null if there has been none.</summary>
+    public DateTimeOffset? LastRestore { get; set; }
 
     /// <summary>
     /// The maximum total size of small files in the database. Beyond it, files are stored on the network before they are acknowledged.

@@ -176,7 +176,7 @@ public sealed class ServerProcess : IAsyncDisposable
         if (Parts.Gateway?.Development is { } development)
             Development = new DevelopmentAccountNote(development.Address, _keys.AccountFile(NetworkFounder.DevelopmentAccount));
         if (Has(ServerRoles.S3))
-            OpenS3(gateway.SpoolFolder, members);
+            OpenS3(gateway.SpoolFolder, members, start);
         if (Has(ServerRoles.Dashboard))
             Parts = Parts with { Dashboard = PlanDashboard() };
     }
@@ -223,10 +223,11 @@ public sealed class ServerProcess : IAsyncDisposable
         WakeUpPause = TimeSpan.FromMilliseconds(250),
     };
 
-    private void OpenS3(string spoolFolder, MemberKeys members)
+    private void OpenS3(string spoolFolder, MemberKeys members, StartPlan start)
     {
         Ed25519Account? sponsor = _options.Dev ? members.Development() : null;
         (S3Parts? s3, S3Obstacle? obstacle) = S3Parts.Open(_options, _keys, spoolFolder, sponsor);
+        s3?.Setup.LastRestore = start.LastRestore;
         S3Obstacle = obstacle?.Reason;
         // The default roles include S3, so it is not an error if S3 was never set up. A lost key is always an error.
         bool isFault = obstacle is { IsKeyLost: true } || _options.Roles != ServerRoles.All;

@@ -68,7 +68,6 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
                 Sponsor = sponsor,
                 SavesAtStop = !isTemporary,
                 BucketMetrics = options.S3BucketMetrics,
-                LedgerWasRestored = options.LedgerWasRestored,
             };
             DeclaredKeyOptions.RefuseRootId(opened);
             return (new S3Parts(opened, new Listeners(options).S3)

@@ -13,7 +13,7 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Start;
 
 /// <summary>Reads the <see cref="StartEvidence"/> from the options, the data folder, the disks and the ledger. Writes nothing.</summary>
-internal sealed class EvidenceReader(ServerOptions options, CancellationToken cancellationToken)
+internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, CancellationToken cancellationToken)
 {
     private readonly Takeover _takeover = new(options);
 
@@ -29,7 +29,7 @@ internal sealed class EvidenceReader(ServerOptions options, CancellationToken ca
         + (options.Disks is { } disks ? $" --disks {Quote(string.Join(',', disks))}" : "");
 
     /// <summary>Reads only the options and the markers.</summary>
-    public StartEvidence ReadMarkers() => new(Place, RecoveryCommand)
+    public StartEvidence ReadMarkers() => new(Place, RecoveryCommand, time.GetUtcNow())
     {
         LedgerWasRestored = options.LedgerWasRestored,
         TakesOver = options.TakesOver,
@@ -172,11 +172,11 @@ internal sealed class EvidenceReader(ServerOptions options, CancellationToken ca
     private DateTimeOffset[] ListTakeovers() => options.Ledger is not null
         ? []
         : [.. RecoveryFolder.List(options).Select(FindTakeover).OfType<DateTimeOffset>()
-            .Where(time => !IsDiscarded(DiscardedCopies.EntryFor(time)))];
+            .Where(takeover => !IsDiscarded(DiscardedCopies.EntryFor(takeover)))];
 
     private DateTimeOffset? FindLastRestore() =>
         options.Data?.LastRestore is var file && File.Exists(file)
-        && DateTimeOffset.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out DateTimeOffset time) ? time : null;
+        && DateTimeOffset.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out DateTimeOffset seen) ? seen : null;
 
     private string? FindKeysOfNetwork() =>
         options is { GenesisFile: null, IsCluster: false, Journal: not StorageKind.Memory, Data: { Founding.IsSet: false, Keys: var keys } }

@@ -25,6 +25,11 @@ internal static class StartDecision
             return new StartPlan(StartKind.Refuse) { Refusal = refusal };
 
         bool isAhead = evidence.Ahead.Any();
+        bool isFlagged = evidence.LedgerWasRestored && !IsNew(evidence);
+
+        // A host that joins later also finds the note of a restore, but has no data that the restore affects.
+        bool beginsGrace = isAhead || isFlagged || (evidence.IsRestoreNew && evidence.Traces.Any(static trace => trace.PredatesRestore));
+        DateTimeOffset? lastRestore = FindLastRestore(evidence, isFlagged);
         string[] discards =
         [
             .. NewerTakeovers(evidence).Select(DiscardedCopies.EntryFor),
@@ -35,20 +40,20 @@ internal static class StartDecision
             (StartChange.RememberTakeover, evidence.TakesOver && evidence.Traces.Any(static trace => trace.IsOfAnotherFolder)),
             (StartChange.AcceptNamesDatabase, evidence.NamesDatabase is not null),
             (StartChange.DiscardCopies, discards is not []),
-            (StartChange.NoteGrace, isAhead),
+            (StartChange.NoteGrace, beginsGrace),
             (StartChange.ForgetLostBlocks, isAhead),
             (StartChange.RewindBookmarks, isAhead),
-            (StartChange.RememberRestore, evidence.IsRestoreNew),
+            (StartChange.RememberRestore, lastRestore != evidence.LastRestore),
             (StartChange.PauseMoves, evidence.DisksWereReplaced),
         ];
-        StartKind kind = isAhead || evidence.IsGracePending ? StartKind.ContinueAfterRestore
+        StartKind kind = beginsGrace || evidence.IsGracePending ? StartKind.ContinueAfterRestore
             : IsNew(evidence) ? StartKind.Found
             : StartKind.Continue;
         return new StartPlan(kind)
         {
             Changes = [.. from change in changes where change.IsDue select change.Change],
             Discards = discards,
-            LastRestore = evidence.IsRestoreNew ? evidence.Restored : evidence.LastRestore,
+            LastRestore = lastRestore,
         };
     }
 
@@ -62,6 +67,13 @@ internal static class StartDecision
             : FindForeignData(evidence) ?? FindReplacedLedger(evidence) ?? FindOlderLedger(evidence) ?? FindOtherOwner(evidence);
         reason ??= FindOtherNames(evidence);
         return reason is null ? null : $"{reason} {Unchanged}";
+    }
+
+    /// <summary>The flag counts as a restore now. It is later than any before it, even if the clock has gone back.</summary>
+    private static DateTimeOffset? FindLastRestore(StartEvidence evidence, bool isFlagged)
+    {
+        DateTimeOffset? known = evidence.IsRestoreNew ? evidence.Restored : evidence.LastRestore;
+        return !isFlagged ? known : known >= evidence.Now ? known.Value.AddTicks(1) : evidence.Now;
     }
 
     private static bool IsNew(StartEvidence evidence) => evidence is { Network: null, Follows: false, CommitteeOrders: false };

@@ -7,7 +7,7 @@ namespace Walrus.Hosting.Start;
 /// <summary>Everything that decides a start. <see cref="EvidenceReader"/> collects it without writing.</summary>
 /// <param name="Place">Where the ledger is, for messages.</param>
 /// <param name="RecoveryCommand">The command that rebuilds this data folder from its disks.</param>
-internal sealed record StartEvidence(string Place, string RecoveryCommand)
+internal sealed record StartEvidence(string Place, string RecoveryCommand, DateTimeOffset Now)
 {
     /// <inheritdoc cref="Options.ServerOptions.LedgerWasRestored"/>
     public bool LedgerWasRestored { get; init; }

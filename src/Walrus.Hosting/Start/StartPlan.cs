@@ -28,7 +28,9 @@ internal enum StartChange
     PauseMoves,
 }
 
-/// <summary>The result of <see cref="StartDecision"/>.</summary>
+/// <summary>
+/// The result of <see cref="StartDecision"/>. The nodes get its kind, the recovery copies its discards, and S3 its last restore.
+/// </summary>
 internal sealed record StartPlan(StartKind Kind)
 {
     /// <summary>The message for the operator, if the start is refused.</summary>
@@ -39,6 +41,9 @@ internal sealed record StartPlan(StartKind Kind)
     /// <summary>The lines to add to <see cref="DataFolder.DiscardedCopies"/>.</summary>
     public IReadOnlyList<string> Discards { get; init; } = [];
 
-    /// <summary>The time of the last restore that is known, or null if there has been none.</summary>
+    /// <summary>
+    /// The time of the last restore, or null if there has been none. It stays the same at later starts, so that S3 learns of the restore
+    /// whenever its database is available.
+    /// </summary>
     public DateTimeOffset? LastRestore { get; init; }
 }

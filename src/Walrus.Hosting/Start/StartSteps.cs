@@ -17,7 +17,7 @@ internal static class StartSteps
         if (compares)
             await RepairJournalAsync(options, cancellationToken);
 
-        EvidenceReader reader = new(options, cancellationToken);
+        EvidenceReader reader = new(options, time, cancellationToken);
         StartEvidence evidence = compares ? await reader.ReadAllAsync() : reader.ReadMarkers();
         StartPlan plan = StartDecision.Decide(evidence);
         if (plan.Refusal is { } refusal)
@@ -30,7 +30,8 @@ internal static class StartSteps
     /// <inheritdoc cref="RunAsync" path="/exception"/>
     public static async Task RequireOwnLedgerAsync(ServerOptions options, CancellationToken cancellationToken)
     {
-        if (StartDecision.FindRefusal(await new EvidenceReader(options, cancellationToken).ReadLedgerAsync()) is { } refusal)
+        StartEvidence evidence = await new EvidenceReader(options, TimeProvider.System, cancellationToken).ReadLedgerAsync();
+        if (StartDecision.FindRefusal(evidence) is { } refusal)
             throw new OptionException(refusal);
     }
 

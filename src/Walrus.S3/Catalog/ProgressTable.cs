@@ -5,14 +5,20 @@ namespace Walrus.S3.Catalog;
 /// <summary>
 /// The table <c>progress</c>, which stores the position of each bucket's maintenance scan. The position of the reconciliation sweep is
 /// stored under <see cref="BlobTable.NoBucket"/>. Any process can resume from there. A restore by any release changes
-/// <see cref="ISqlEngine.LoadStamp"/>, which invalidates all rows.
+/// <see cref="ISqlEngine.LoadStamp"/>, which invalidates these positions.
 /// </summary>
 internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
 {
+    // The key of the row whose stamp is the time of the ledger's last restore, in ticks.
+    private const long LastRestore = -3;
+
     /// <summary>The key for the progress of the check that follows a change of encoding.</summary>
     public const long SharingCheck = -1;
 
-    /// <summary>The key for the outcome of the snapshot check that follows a restore.</summary>
+    /// <summary>
+    /// The key for the outcome of the snapshot check that follows a restore. A restore deletes this row. Its stamp is ignored, because a
+    /// <c>VACUUM</c> changes the stamp too.
+    /// </summary>
     public const long SnapshotCheck = -2;
 
     public const string Create = "CREATE TABLE progress (bucket bigint PRIMARY KEY, stamp bigint NOT NULL, document text NOT NULL)";
@@ -21,7 +27,10 @@ internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
 
     /// <summary>Reads the saved progress, which is null if the work must start over. Pass the stamp to <see cref="SaveAsync"/>.</summary>
     public Task<(T? Value, long Stamp)> ReadAsync<T>(long bucket) where T : class => catalog.QueryAsync(db => db.FindAsync(
-        $"SELECT (SELECT document FROM progress WHERE bucket = $1 AND stamp = {engine.LoadStamp}), {engine.LoadStamp}",
+        $"""
+        SELECT (SELECT document FROM progress WHERE bucket = $1 AND (stamp = {engine.LoadStamp} OR bucket = {SnapshotCheck})),
+            {engine.LoadStamp}
+        """,
         static row => (row[0] is string document ? JsonSerializer.Deserialize<T>(document) : null, row.GetInt64(1)), bucket));
 
     public Task SaveAsync<T>(long bucket, long stamp, T value, CancellationToken cancellationToken) => catalog.WriteAsync(
@@ -29,4 +38,24 @@ internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
             "INSERT INTO progress VALUES ($1, $2, $3) ON CONFLICT (bucket) DO UPDATE SET stamp = $2, document = $3",
             bucket, stamp, JsonSerializer.Serialize(value)),
         cancellationToken);
+
+    /// <summary>Makes the snapshot check due, unless any process has already recorded this restore of the ledger or a later one.</summary>
+    public async Task RecordRestoreAsync(DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        if (await catalog.QueryAsync(IsRecordedAsync))
+            return;
+        await catalog.WriteAsync(
+            async db =>
+            {
+                if (await IsRecordedAsync(db))
+                    return;
+                Forget(db, SnapshotCheck);
+                Forget(db, LastRestore);
+                db.Execute("INSERT INTO progress VALUES ($1, $2, '')", LastRestore, time.UtcTicks);
+            },
+            cancellationToken);
+
+        async Task<bool> IsRecordedAsync(SqlSession db) =>
+            await db.NumberAsync("SELECT count(*) FROM progress WHERE bucket = $1 AND stamp >= $2", LastRestore, time.UtcTicks) > 0;
+    }
 }

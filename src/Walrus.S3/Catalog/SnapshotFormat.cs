@@ -53,6 +53,7 @@ internal static class SnapshotFormat
 
         // TRUNCATE would block requests that read this table, instead of letting them be rejected.
         db.Execute("DELETE FROM change");
+        ProgressTable.Forget(db, ProgressTable.SnapshotCheck);
         bool lacksLocks = await LoadChainAsync(db, source, new RowCounter(progress));
         await db.RunScriptAsync(resume);
         if (lacksLocks)

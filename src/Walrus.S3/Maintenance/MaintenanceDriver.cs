@@ -106,7 +106,7 @@ internal sealed partial class MaintenanceDriver(
             return;
 
         await Fence.RequireCurrentAsync(cancellationToken);
-        if (setup.LedgerWasRestored)
+        if (setup.LastRestore is not null)
             await services.GetRequiredService<ErasedSnapshots>().RecordLedgerRestoreAsync(cancellationToken);
     }
 

@@ -22,7 +22,7 @@ internal sealed partial class ErasedSnapshots(
 
     private DateTimeOffset _due;
     private int _doublings;
-    private volatile bool _hasUnrecordedRestore = setup.LedgerWasRestored;
+    private volatile bool _hasUnrecordedRestore = setup.LastRestore is not null;
 
     /// <summary>
     /// Checks that the nodes still have the snapshots. A missing current snapshot is replaced, and missing older snapshots are marked for
@@ -40,12 +40,12 @@ internal sealed partial class ErasedSnapshots(
         return discarded;
     }
 
-    /// <summary>Schedules a check of the snapshots if the server was started with <c>--ledger-was-restored</c>.</summary>
+    /// <summary>Schedules a check of the snapshots if the ledger was restored since the last one.</summary>
     public async Task RecordLedgerRestoreAsync(CancellationToken cancellationToken)
     {
         if (!_hasUnrecordedRestore)
             return;
-        await catalog.WriteAsync(static db => ProgressTable.Forget(db, ProgressTable.SnapshotCheck), cancellationToken);
+        await progress.RecordRestoreAsync(setup.LastRestore!.Value, cancellationToken);
         _hasUnrecordedRestore = false;
     }
 

@@ -47,7 +47,7 @@ public sealed class StartDecisionTests
     [
         .. Choices
             .Aggregate(
-                (IEnumerable<StartEvidence>)[new StartEvidence("here", "recover") { Network = Own, OpensSlivers = true }],
+                (IEnumerable<StartEvidence>)[new StartEvidence("here", "recover", Restore) { Network = Own, OpensSlivers = true }],
                 static (all, choices) => all.SelectMany(evidence => choices.Select(choose => choose(evidence)).Append(evidence)))
             .Select(static evidence => (evidence, StartDecision.Decide(evidence))),
     ];
@@ -73,6 +73,13 @@ public sealed class StartDecisionTests
         static (evidence, plan) => plan.Refusal is null && evidence.Ahead.Any(),
         static (evidence, plan) => (evidence.LedgerWasRestored || evidence.IsRestoreNew) && plan.Kind == StartKind.ContinueAfterRestore
             && plan.Changes.Contains(StartChange.NoteGrace) && plan.Changes.Contains(StartChange.RewindBookmarks));
+
+    [Fact]
+    public void Every_restore_gets_a_later_time_which_is_remembered() => Check(
+        static (evidence, plan) => plan.Refusal is null && evidence.Network is not null
+            && (evidence.LedgerWasRestored || evidence.IsRestoreNew),
+        static (evidence, plan) => plan.LastRestore > (evidence.LastRestore ?? Before)
+            && plan.Changes.Contains(StartChange.RememberRestore));
 
     [Fact]
     public void Copies_are_discarded_only_on_purpose() => Check(

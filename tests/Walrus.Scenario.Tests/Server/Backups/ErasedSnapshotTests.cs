@@ -136,7 +136,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
     private static async Task<BlobId[]> CheckAsync(TestBucket bucket)
     {
         await bucket.Service<CatalogDatabase>().WriteAsync(
-            static db => db.Execute("UPDATE progress SET stamp = stamp - 1"), CancellationToken.None);
+            static db => ProgressTable.Forget(db, ProgressTable.SnapshotCheck), CancellationToken.None);
         await bucket.WaitAsync(minutes: 15);
         return await ListSnapshotsAsync(bucket.Network.Services(0));
     }

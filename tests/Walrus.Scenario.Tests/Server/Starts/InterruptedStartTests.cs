@@ -49,14 +49,16 @@ public sealed class InterruptedStartTests : IAsyncDisposable
     {
         string[] words = situation.Split(' ');
         ServerOptions options = await ParseAsync(_situations.Arrange(words[0], words[1..]));
-        StartEvidence evidence = await new EvidenceReader(options, CancellationToken.None).ReadAllAsync();
+        StartEvidence evidence = await new EvidenceReader(options, TimeProvider.System, CancellationToken.None).ReadAllAsync();
         StartPlan first = StartDecision.Decide(evidence);
         await new StartWriter(options, evidence, CancellationToken.None)
             .ApplyAsync(first with { Changes = [.. first.Changes.Take(killedAfter)] });
 
         StartPlan second = await StartSteps.RunAsync(options, TimeProvider.System, CancellationToken.None);
 
-        IEnumerable<string> files = _situations.HashFiles().Select(static file => $"{file.Key} {file.Value}");
+        // Each start with the flag counts as a restore of its own, and records its time.
+        IEnumerable<string> files = _situations.HashFiles()
+            .Select(file => options.LedgerWasRestored && file.Key == "data/last-restore" ? file.Key : $"{file.Key} {file.Value}");
         return ($"{second.Kind} {string.Join('\n', files.Order(StringComparer.Ordinal))}", first.Changes.Count);
     }
 }
