@@ -21,6 +21,7 @@ using Walrus.Hosting.S3;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
 using Walrus.Ledger.Stores;
+using Walrus.S3.Catalog;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
@@ -197,6 +198,8 @@ public static class WalrusServer
         builder.Services.AddDisks(options, process.Parts);
         builder.Services.AddRecovery(options, process.Parts);
         builder.Services.AddDiskOutlook(options, process.Parts);
+        builder.Services.AddSingleton(provider => new DeletionWatch(process.Parts.Journal, provider.GetService<ISqlEngine>()));
+        builder.Services.AddJob<DeletionWatch>();
         builder.Services.AddSingleton(ProcessHistory.Locate(options));
         ReplacementMonitor.AddIfNoted(builder.Services, options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));

@@ -16,6 +16,20 @@ internal static class PortableFile
 
     public static void Move(string from, string to, bool overwrite = false) => Run(() => File.Move(from, to, overwrite));
 
+    /// <summary>Returns whether a path does not exist. Unlike in <c>File.Exists</c>, other errors do not count.</summary>
+    public static bool IsGone(string path)
+    {
+        try
+        {
+            File.GetAttributes(path);
+            return false;
+        }
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
+        {
+            return ex is FileNotFoundException or DirectoryNotFoundException;
+        }
+    }
+
     public static void Delete(string path) => Run(() => File.Delete(path));
 
     /// <summary>Creates a new file that is inaccessible to other users from the moment it is created.</summary>

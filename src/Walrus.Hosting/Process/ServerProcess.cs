@@ -9,6 +9,7 @@ using Walrus.Grains.Time;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Clusters;
+using Walrus.Hosting.Health;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Start;
@@ -64,8 +65,12 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>The reason why S3 does not run although the roles include it.</summary>
     internal string? S3Obstacle { get; private set; }
 
-    /// <summary>The failure of the ledger's store, if that has stopped the host.</summary>
-    internal Exception? StateFailure => _state?.Failure;
+    /// <summary>
+    /// The failure of the ledger's store, if that has stopped the host. If the journal is gone too, that is the cause instead. The server
+    /// must then exit, because a restart in an emptied folder could found a new network.
+    /// </summary>
+    internal Exception? StateFailure =>
+        _state?.Failure is { } failure ? DeletionWatch.Find(_journal, names: null) ?? (Exception)failure : null;
 
     /// <summary>Opens all resources that the options specify.</summary>
     /// <exception cref="OptionException">The options do not match the existing data.</exception>

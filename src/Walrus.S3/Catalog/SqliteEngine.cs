@@ -22,9 +22,12 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
 
     // The writer has its own connection, because each commit invalidates the page cache of all other connections.
     private readonly ConcurrentStack<Session> _readers = [], _writers = [];
-    private volatile bool _isDisposed;
+    private volatile bool _isDisposed, _wasOpened;
 
-    public bool MayExist => File.Exists(_file);
+    public bool MayExist => _wasOpened || File.Exists(_file);
+
+    /// <summary>Whether the file was deleted or moved while in use. Open connections still work, but their commits end with them.</summary>
+    public bool IsDeleted => _wasOpened && PortableFile.IsGone(_file);
 
     public bool IsRemote => false;
 
@@ -83,16 +86,21 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     private SqliteConnection Connect()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (!Directory.Exists(folder))
+        if (!_wasOpened && !Directory.Exists(folder))
         {
             DurableFile.CreateFolder(folder);
             PortableFile.MakeFolderPrivate(folder);
         }
 
         SqliteConnectionStringBuilder settings = new() { DataSource = _file, Pooling = false, DefaultTimeout = 10 };
+
+        // A new database in place of a deleted one would give some requests an empty catalog.
+        if (_wasOpened)
+            settings.Mode = SqliteOpenMode.ReadWrite;
         SqliteConnection connection = new(settings.ConnectionString);
         connection.CreateFunction<byte[], int, byte[], byte[]>("next_key", KeyRange.NextKey, isDeterministic: true);
         connection.Open();
+        _wasOpened = true;
         return connection;
     }
 

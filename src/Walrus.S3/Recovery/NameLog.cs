@@ -104,7 +104,8 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
 
     private NameLogEnd WriteFrame(NameLogEnd end, long lastSnapshot, ReadOnlySpan<byte> content)
     {
-        if (new DriveInfo(folder).AvailableFreeSpace < MinFreeBytes)
+        // The log must still take the last changes if its folder was deleted.
+        if (Directory.Exists(folder) && new DriveInfo(folder).AvailableFreeSpace < MinFreeBytes)
             throw new IOException($"The disk of {folder} is full.");
 
         Span<byte> number = stackalloc byte[sizeof(long)];

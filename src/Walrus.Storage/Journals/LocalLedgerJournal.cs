@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using Walrus.Core.Files;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Journals;
@@ -27,6 +28,9 @@ public sealed class LocalLedgerJournal : ILedgerJournal
 
     // The durable head while this instance is the writer, otherwise -1. It is read without the semaphore.
     private long _head = -1;
+
+    // The segment that this instance appends to, otherwise -1. It is read without the semaphore too.
+    private long _openSegment = -1;
     private volatile bool _disposed;
 
     /// <summary>Creates a journal in the given folder, which is created if it does not exist. Nothing is read or locked yet.</summary>
@@ -123,6 +127,13 @@ public sealed class LocalLedgerJournal : ILedgerJournal
     {
         if (from >= head)
             yield break;
+        if (!isUncached && IsDeleted() && await FindTailAsync(cancellationToken) is { } tail && from >= tail.Header.First)
+        {
+            await foreach (JournalRecord record in ReadSegmentAsync(tail.File, tail.Header.First, from, head, cancellationToken))
+                yield return record;
+            yield break;
+        }
+
         List<long> segments = JournalFiles.ListSegments(_device);
         // The segment that holds `from` is the last that begins at or before it.
         int first = segments.FindLastIndex(segment => segment <= from);
@@ -132,7 +143,9 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         {
             long end = i + 1 < segments.Count ? Math.Min(segments[i + 1], head) : head;
             long start = Math.Max(from, segments[i]);
-            await foreach (JournalRecord record in ReadSegmentAsync(segments[i], start, end, isUncached, cancellationToken))
+            using IStorageFile opened = _device.Open(JournalSegmentHeader.FileName(segments[i]), FileAccess.Read);
+            IStorageFile file = isUncached ? new UncachedFile(opened) : opened;
+            await foreach (JournalRecord record in ReadSegmentAsync(file, segments[i], start, end, cancellationToken))
                 yield return record;
         }
     }
@@ -195,6 +208,13 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         return last > head.Segment || file.Length > head.Offset;
     }
 
+    /// <summary>
+    /// Returns whether the segment that this instance appends to was deleted or moved. Appends then still succeed, and this instance can
+    /// still read that segment, but its records end with the process.
+    /// </summary>
+    internal bool IsDeleted() => _device is LocalDevice && Volatile.Read(ref _openSegment) is >= 0 and var segment
+        && PortableFile.IsGone(Path.Combine(_device.Location, JournalSegmentHeader.FileName(segment)));
+
     /// <summary>Syncs the head file, so that after a power failure readers see this head even before a writer has run recovery.</summary>
     internal async ValueTask SyncHeadAsync()
     {
@@ -224,6 +244,14 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         return tail.End.Position;
     }
 
+    private async ValueTask<JournalTail?> FindTailAsync(CancellationToken cancellationToken)
+    {
+        await _writer.WaitAsync(cancellationToken);
+        JournalTail? tail = _tail;
+        _writer.Release();
+        return tail;
+    }
+
     private IDisposable TakeLock()
     {
         try
@@ -238,6 +266,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
 
     private void Publish(long head)
     {
+        Volatile.Write(ref _openSegment, _tail?.Header.First ?? -1);
         Volatile.Write(ref _head, head);
         _appended.Set();
     }
@@ -328,10 +357,8 @@ public sealed class LocalLedgerJournal : ILedgerJournal
     }
 
     private async IAsyncEnumerable<JournalRecord> ReadSegmentAsync(
-        long segment, long from, long end, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IStorageFile file, long segment, long from, long end, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using IStorageFile opened = _device.Open(JournalSegmentHeader.FileName(segment), FileAccess.Read);
-        IStorageFile file = isUncached ? new UncachedFile(opened) : opened;
         if (await JournalFiles.ReadHeaderAsync(_device, file, cancellationToken) is not { } header || header.First != segment)
             throw JournalFiles.Corrupted(_device, file, 0, "the segment's header is incomplete or damaged");
         (JournalPoint? before, JournalPoint? behind) = _index.Find(segment, from);
@@ -351,7 +378,8 @@ public sealed class LocalLedgerJournal : ILedgerJournal
             if (position >= from)
                 yield return new JournalRecord(position, walk.Record.ToArray());
         }
-        await CheckNextAsync(walk.Point, cancellationToken);
+        if (segment != Volatile.Read(ref _openSegment))
+            await CheckNextAsync(walk.Point, cancellationToken);
     }
 
     /// <summary>Checks that the segment that starts at this point, if any, continues the checksum chain.</summary>

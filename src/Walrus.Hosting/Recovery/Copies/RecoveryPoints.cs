@@ -52,8 +52,10 @@ internal sealed class RecoveryPoints(
         NameLog? log = null;
         try
         {
+            // The last changes must reach the copies even if the data folder was deleted. The log is encrypted.
+            string folder = Directory.Exists(options.DataFolder) ? options.DataFolder : Path.GetTempPath();
             if (HasNames)
-                (place, log) = await Steps.TakeAsync(options.DataFolder!, FindMaxLogGrowth(), cancellationToken);
+                (place, log) = await Steps.TakeAsync(folder, FindMaxLogGrowth(folder), cancellationToken);
             (NamesFailure, _failingSince) = (null, null);
             _hadNames |= log is not null;
         }
@@ -76,10 +78,10 @@ internal sealed class RecoveryPoints(
     /// Returns how much the log of catalog changes may grow: 1% of the smallest disk or 10% of the data folder's free space, whichever is
     /// less, but at least <c>MinLogGrowth</c>.
     /// </summary>
-    private long FindMaxLogGrowth()
+    private long FindMaxLogGrowth(string folder)
     {
         IEnumerable<long> shares = from disk in disks.List() where disk is { IsEligible: true, Works: true } select disk.Space!.Total / 100;
-        return Math.Max(MinLogGrowth, shares.Append(options.Hardware.Measure(options.DataFolder!).Free / 10).Min());
+        return Math.Max(MinLogGrowth, shares.Append(options.Hardware.Measure(folder).Free / 10).Min());
     }
 
     /// <summary>

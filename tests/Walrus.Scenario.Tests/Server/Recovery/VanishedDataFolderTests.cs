@@ -1,0 +1,41 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Walrus.S3.Maintenance.Snapshots;
+
+namespace Walrus.Server.Tests.Recovery;
+
+/// <summary>Tests a server whose files disappear while it runs. It can still write to those that it has open.</summary>
+[LinuxOnly]
+public sealed class VanishedDataFolderTests : IAsyncDisposable
+{
+    private readonly RecoverySite _site = new();
+
+    private bool IsStopping => _site.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("", true)]
+    [InlineData("ledger", false)]
+    [InlineData("s3", false)]
+    public async Task The_server_stops_and_copies_what_it_has_acknowledged(string folder, bool needsNewLog)
+    {
+        await _site.FoundAsync();
+        await _site.Services.WaitForCopiesAsync(4);
+        await _site.Services.Job("recovery_copies").StopAsync(CancellationToken.None);
+        await _site.Users.PutBothSizesAsync("uncopied");
+        if (needsNewLog)
+            await _site.Services.GetRequiredService<CatalogSnapshots>().TakeAsync(CancellationToken.None);
+        await _site.Users.DeleteAsync("first-small");
+
+        // A rename is atomic, so the server cannot add a file meanwhile.
+        Directory.Move(Path.Combine(_site.Data, folder), _site.PathOf("gone"));
+        await Until("the server stops by itself", () => IsStopping);
+        await _site.StopAsync();
+
+        Assert.Contains(_site.Log, static line => line.Contains("was deleted or moved", StringComparison.Ordinal));
+        Assert.False(File.Exists(Path.Combine(_site.Data, "s3", "names.db")) && folder != "ledger");
+        await _site.RecoverAsync("--replace");
+    }
+}
