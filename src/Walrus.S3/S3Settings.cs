@@ -1,6 +1,7 @@
 using Walrus.Client.S3;
 using Walrus.Gateway;
 using Walrus.Ledger.Accounts;
+using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
 namespace Walrus.S3;
@@ -109,6 +110,9 @@ internal sealed class S3Setup
     /// Whether the nodes' disks also store copies of S3's catalog, for recovery. These copies can be newer than the last snapshot.
     /// </summary>
     public bool HasRecoveryCopies { get; set; }
+
+    /// <summary>The version of the catalog in the recovery copies, until the fence has seen that the database is not older.</summary>
+    public CatalogVersion? CopiedVersion { get; set; }
 
     /// <summary>The time of the ledger's last restore, as the start has determined it. Null if there has been none.</summary>
     public DateTimeOffset? LastRestore { get; set; }

@@ -233,6 +233,7 @@ public sealed class ServerProcess : IAsyncDisposable
         Ed25519Account? sponsor = _options.Dev ? members.Development() : null;
         (S3Parts? s3, S3Obstacle? obstacle) = S3Parts.Open(_options, _keys, spoolFolder, sponsor);
         s3?.Setup.LastRestore = start.LastRestore;
+        s3?.Setup.CopiedVersion = start.CopiedNames;
         S3Obstacle = obstacle?.Reason;
         // The default roles include S3, so it is not an error if S3 was never set up. A lost key is always an error.
         bool isFault = obstacle is { IsKeyLost: true } || _options.Roles != ServerRoles.All;

@@ -6,8 +6,10 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Hosting.S3;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
+using Walrus.S3.Catalog;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Start;
@@ -57,7 +59,8 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
         List<TraceEvidence> traces = [];
         foreach (TraceEvidence trace in evidence.Traces)
             traces.Add(evidence.OpensSlivers ? await FindOwnerAsync(trace) : trace);
-        return evidence with { Traces = traces, Takeovers = ListTakeovers(), NamesDatabase = _takeover.FindNamesDatabase() };
+        evidence = evidence with { Traces = traces, Takeovers = ListTakeovers(), NamesDatabase = _takeover.FindNamesDatabase() };
+        return evidence.Copies.Any(static copy => copy.Names is not null) ? await AddNamesAsync(evidence, options.Data!.S3) : evidence;
     }
 
     private static string Quote(string path) => path.Contains(' ') ? $"\"{path}\"" : path;
@@ -164,7 +167,24 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
     private CopyEvidence Describe(StoredCopy copy)
     {
         string entry = DiscardedCopies.EntryFor(copy.Mark);
-        return new CopyEvidence(copy.Describe(), copy.Mark.Time, entry) { IsDiscarded = IsDiscarded(entry) };
+        CopiedNames? names = options.Roles.HasFlag(ServerRoles.S3) && !options.IsCluster ? copy.Mark.Names : null;
+        return new CopyEvidence(copy.Describe(), copy.Mark.Time, entry)
+        {
+            IsDiscarded = IsDiscarded(entry),
+            Names = names is null || IsDiscarded(DiscardedCopies.EntryFor(names)) ? null : names,
+        };
+    }
+
+    /// <summary>Reads the database after the copies, so that they cannot appear to be ahead of one that is in use.</summary>
+    private async Task<StartEvidence> AddNamesAsync(StartEvidence evidence, string folder)
+    {
+        SnapshotState? state = S3Parts.PostgresOf(options) is null ? await CatalogVersion.FindStateAsync(folder) : null;
+        return evidence with
+        {
+            Names = state is null ? null : CatalogVersion.Of(state),
+            AreNamesRestored = state is { IsRestored: true },
+            AreNamesDue = state is null && new RecoveredNames(folder).Exists,
+        };
     }
 
     private bool IsDiscarded(string entry) => new DiscardedCopies(options.DataFolder!).Contains(entry);

@@ -11,6 +11,7 @@ namespace Walrus.Hosting.Start;
 /// <item>A network is founded only if no data belongs to another one.</item>
 /// <item>Data of another network is refused, whatever the flags.</item>
 /// <item>Data that is ahead of the ledger is accepted only after a restore, or with <c>--ledger-was-restored</c>.</item>
+/// <item>The same goes for recovery copies that are ahead of S3's database.</item>
 /// <item>Slivers of another data folder are opened only with <c>--take-over</c>, and never while a server uses them.</item>
 /// </list>
 /// </summary>
@@ -34,6 +35,7 @@ internal static class StartDecision
         [
             .. NewerTakeovers(evidence).Select(DiscardedCopies.EntryFor),
             .. NewerCopies(evidence).Select(static copy => copy.Entry),
+            .. NewerNames(evidence).Select(static copy => DiscardedCopies.EntryFor(copy.Names!)),
         ];
         (StartChange Change, bool IsDue)[] changes =
         [
@@ -54,6 +56,9 @@ internal static class StartDecision
             Changes = [.. from change in changes where change.IsDue select change.Change],
             Discards = discards,
             LastRestore = lastRestore,
+            CopiedNames = evidence is { Names: null, AreNamesDue: false, LedgerWasRestored: false }
+                ? FindLatestNames(evidence)?.Names!.Version
+                : null,
         };
     }
 
@@ -64,7 +69,8 @@ internal static class StartDecision
             return "--ledger-was-restored: the committee orders this ledger. Start without it, and this process catches up.";
         string? reason = evidence.Network is null
             ? FindLostLedger(evidence)
-            : FindForeignData(evidence) ?? FindReplacedLedger(evidence) ?? FindOlderLedger(evidence) ?? FindOtherOwner(evidence);
+            : FindForeignData(evidence) ?? FindReplacedLedger(evidence) ?? FindOlderNames(evidence) ?? FindOlderLedger(evidence)
+                ?? FindOtherOwner(evidence);
         reason ??= FindOtherNames(evidence);
         return reason is null ? null : $"{reason} {Unchanged}";
     }
@@ -91,6 +97,14 @@ internal static class StartDecision
 
     private static IEnumerable<CopyEvidence> NewerCopies(StartEvidence evidence) =>
         evidence.Copies.Where(copy => ComparesCopies(evidence) && copy is { IsAhead: true, IsDiscarded: false });
+
+    /// <summary>Returns the copy from which a recovery of this ledger would take the names. Others may have missed a restore.</summary>
+    private static CopyEvidence? FindLatestNames(StartEvidence evidence) => evidence.Copies
+        .Where(static copy => copy is { IsAhead: false, Names: not null })
+        .MaxBy(static copy => (copy.Names!.Position, copy.Names.Time));
+
+    private static IEnumerable<CopyEvidence> NewerNames(StartEvidence evidence) => evidence.Copies.Where(copy =>
+        ComparesCopies(evidence) && copy is { IsAhead: false, Names.Version: { } copied } && evidence.Names?.IsBefore(copied) == true);
 
     /// <summary>The server never restores a copy by itself, because the real ledger may be on a disk that is not mounted.</summary>
     private static string? FindLostLedger(StartEvidence evidence)
@@ -120,6 +134,14 @@ internal static class StartDecision
     private static string? FindReplacedLedger(StartEvidence evidence) =>
         !MayDiscard(evidence) && NewerTakeovers(evidence).ToList() is [var time, ..]
             ? $"This ledger was replaced on {time:u}, when another one was rebuilt from these disks. Start with that one. {KeepLedger}"
+            : null;
+
+    /// <summary>SQLite silently drops the commits after a damaged one. The server would then overwrite the copies that have them.</summary>
+    private static string? FindOlderNames(StartEvidence evidence) =>
+        evidence is { LedgerWasRestored: false, AreNamesRestored: false }
+        && FindLatestNames(evidence) is { } latest && NewerNames(evidence).Contains(latest)
+            ? $"S3's database lacks changes of {latest.Description}. Put the newer database back, or run `{evidence.RecoveryCommand} "
+                + "--replace`. To keep this database, start once with --ledger-was-restored."
             : null;
 
     private static string? FindOlderLedger(StartEvidence evidence)

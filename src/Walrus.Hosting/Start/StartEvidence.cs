@@ -1,6 +1,8 @@
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
+using Walrus.S3.Catalog;
 
 namespace Walrus.Hosting.Start;
 
@@ -53,6 +55,15 @@ internal sealed record StartEvidence(string Place, string RecoveryCommand, DateT
     /// <summary>The PostgreSQL database of S3's names that a restore has used and the one that is configured, if both are known.</summary>
     public (string Restored, string Configured)? NamesDatabase { get; init; }
 
+    /// <summary>The version of S3's database. Null if it is in PostgreSQL, unreadable or unused, in which case S3 compares it.</summary>
+    public CatalogVersion? Names { get; init; }
+
+    /// <summary>Whether a command has restored S3's database, and no snapshot of it has been taken yet.</summary>
+    public bool AreNamesRestored { get; init; }
+
+    /// <summary>Whether S3 has yet to load the names that a restore has taken from the disks.</summary>
+    public bool AreNamesDue { get; init; }
+
     public IReadOnlyList<TraceEvidence> Traces { get; init; } = [];
 
     /// <summary>The recovery copies, the longest first.</summary>
@@ -96,4 +107,7 @@ internal sealed record CopyEvidence(string Description, DateTimeOffset Time, str
 
     /// <summary>Whether the operator has already given the copy up.</summary>
     public bool IsDiscarded { get; init; }
+
+    /// <summary>The copy's names, unless it has none, the operator has given them up, or the process does not run S3.</summary>
+    public CopiedNames? Names { get; init; }
 }

@@ -1,3 +1,5 @@
+using Walrus.S3.Catalog;
+
 namespace Walrus.Hosting.Start;
 
 internal enum StartKind
@@ -46,4 +48,7 @@ internal sealed record StartPlan(StartKind Kind)
     /// whenever its database is available.
     /// </summary>
     public DateTimeOffset? LastRestore { get; init; }
+
+    /// <summary>The version that S3's database must have reached, if the start could not compare it with the recovery copies.</summary>
+    public CatalogVersion? CopiedNames { get; init; }
 }

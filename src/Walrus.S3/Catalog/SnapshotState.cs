@@ -20,6 +20,9 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
     /// <summary>The number of the last hold; 0 if there has been none.</summary>
     public long LastHold { get; init; }
 
+    /// <summary>The last row id that was assigned.</summary>
+    public long LastId { get; init; }
+
     public long Changes => LastChange - FirstChange + 1;
 
     public bool HasChanges => Changes > 0;
@@ -29,7 +32,7 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
 
     public static async Task<SnapshotState> ReadAsync(SqlSession db) => (await db.FindAsync(
         """
-        SELECT snapshot_number, snapshot_head, snapshot_time, snapshot_token, (SELECT max(number) FROM backup_hold) AS last_hold,
+        SELECT snapshot_number, snapshot_head, snapshot_time, snapshot_token, last_id, (SELECT max(number) FROM backup_hold) AS last_hold,
             coalesce((SELECT min(id) FROM change), 1) AS first_change, coalesce((SELECT max(id) FROM change), 0) AS last_change
         FROM state
         """,
@@ -40,6 +43,7 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
             row["snapshot_token"] as string, row.GetInt64("first_change"), row.GetInt64("last_change"))
         {
             LastHold = row.GetNumber("last_hold"),
+            LastId = row.GetInt64("last_id"),
         }))!;
 
     /// <summary>

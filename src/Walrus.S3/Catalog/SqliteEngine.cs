@@ -29,6 +29,9 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     /// <summary>Whether the file was deleted or moved while in use. Open connections still work, but their commits end with them.</summary>
     public bool IsDeleted => _wasOpened && PortableFile.IsGone(_file);
 
+    /// <summary>Whether to leave every file as it is. An ordinary connection deletes the write-ahead log when it closes.</summary>
+    public bool IsReadOnly { get; init; }
+
     public bool IsRemote => false;
 
     public string Id => "INTEGER PRIMARY KEY";
@@ -83,6 +86,13 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
 
     private static string ToJson(long[] ids) => $"[{string.Join(',', ids)}]";
 
+    /// <summary>Without these parameters, even a reader would create a write-ahead log, or rebuild the index of an existing one.</summary>
+    private string FindReadOnlyUri()
+    {
+        string parameter = !File.Exists($"{_file}-wal") ? "immutable=1" : File.Exists($"{_file}-shm") ? "readonly_shm=1" : "";
+        return $"file:{Uri.EscapeDataString(Path.GetFullPath(_file))}?{parameter}";
+    }
+
     private SqliteConnection Connect()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -97,6 +107,8 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
         // A new database in place of a deleted one would give some requests an empty catalog.
         if (_wasOpened)
             settings.Mode = SqliteOpenMode.ReadWrite;
+        if (IsReadOnly)
+            (settings.DataSource, settings.Mode) = (FindReadOnlyUri(), SqliteOpenMode.ReadOnly);
         SqliteConnection connection = new(settings.ConnectionString);
         connection.CreateFunction<byte[], int, byte[], byte[]>("next_key", KeyRange.NextKey, isDeterministic: true);
         connection.Open();

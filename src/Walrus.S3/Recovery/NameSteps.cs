@@ -24,6 +24,9 @@ internal sealed class NameSteps(
     /// </summary>
     private sealed record Numbering(ObjectId? Head, long LoadStamp, long Failures);
 
+    /// <summary>The version of the catalog at the last step.</summary>
+    public CatalogVersion? Version { get; private set; }
+
     /// <summary>
     /// Appends any new catalog changes to the log. Returns the log and the ledger's position at that moment. The next call may dispose the
     /// log, so call <c>Share</c> to keep it open.
@@ -65,7 +68,7 @@ internal sealed class NameSteps(
             await StartLogAsync(db, folder, state.Head, lastSnapshot, cancellationToken);
         else if (state.LastChange != _lastChange)
             await _log!.AppendAsync(lastSnapshot, step => SnapshotFormat.SaveStepAsync(db, step, _lastChange, cancellationToken));
-        (_numbering, _lastChange) = (numbering, state.LastChange);
+        (_numbering, _lastChange, Version) = (numbering, state.LastChange, CatalogVersion.Of(state));
         return place;
     }
 

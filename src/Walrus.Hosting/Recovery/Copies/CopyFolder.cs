@@ -73,9 +73,10 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {
         CopyMark? mark = await CopyMark.ReadAsync(disk.Open(Folder.Copy), cancellationToken);
-        if (mark is null || await mark.IsPartOfAsync(source.Journal, cancellationToken))
+        bool hasDiscardedNames = mark?.Names is { } names && source.Discarded.Contains(DiscardedCopies.EntryFor(names));
+        if (mark is null || (!hasDiscardedNames && await mark.IsPartOfAsync(source.Journal, cancellationToken)))
             return mark;
-        if (!source.Discarded.Contains(DiscardedCopies.EntryFor(mark)))
+        if (!hasDiscardedNames && !source.Discarded.Contains(DiscardedCopies.EntryFor(mark)))
             throw new InvalidDataException($"{Folder.Copy} has blocks that the ledger lacks. If they are not needed, move it aside.");
         SetAside();
         return null;
@@ -135,6 +136,6 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     [LoggerMessage(1, LogLevel.Warning, "The recovery copy on {Disk} is damaged, and is written again. {Damage}")]
     private static partial void LogDamaged(ILogger logger, string disk, string damage);
 
-    [LoggerMessage(2, LogLevel.Warning, "A recovery copy with blocks that the ledger lacks was moved to {Folder}. You can delete it.")]
+    [LoggerMessage(2, LogLevel.Warning, "A recovery copy with changes that the server lacks was moved to {Folder}. You can delete it.")]
     private static partial void LogSetAside(ILogger logger, string folder);
 }

@@ -4,6 +4,7 @@ using Walrus.Core.Bcs;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
+using Walrus.S3.Catalog;
 using Walrus.S3.Recovery;
 using Walrus.Storage;
 using Walrus.Storage.Bookmarks;
@@ -19,6 +20,9 @@ namespace Walrus.Hosting.Recovery.Copies;
 internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset Time)
 {
     public const string Prefix = "names-";
+
+    /// <summary>The version of the catalog at the end of the log. Release 1.4 did not record it.</summary>
+    public CatalogVersion? Version { get; init; }
 
     public static string FileOf(NameLogEnd end) => Prefix + Path.GetFileName(end.Log);
 }

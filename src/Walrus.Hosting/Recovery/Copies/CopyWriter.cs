@@ -44,7 +44,7 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
         if (point.Names is ({ } log, { } end))
         {
             await CopyNamesAsync(log, end, cancellationToken);
-            names = new CopiedNames(end, point.Place.Position, time);
+            names = new CopiedNames(end, point.Place.Position, time) { Version = point.NamesVersion };
         }
 
         CopyMark next = new(point.Place.Position, BcsFormat.ToBytes(point.Place.Head), time, names, point.Disks, source.Founding);

@@ -18,7 +18,11 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// <param name="IsComplete">True if S3's catalog was read, or if there is no catalog to copy.</param>
 /// <param name="Disks">The server's record of its disks, as JSON.</param>
 internal sealed record RecoveryPoint(
-    LedgerPlace Place, long NeededPosition, long Timestamp, (NameLog Log, NameLogEnd End)? Names, bool IsComplete, string? Disks);
+    LedgerPlace Place, long NeededPosition, long Timestamp, (NameLog Log, NameLogEnd End)? Names, bool IsComplete, string? Disks)
+{
+    /// <summary>The version of S3's catalog at the end of the log.</summary>
+    public CatalogVersion? NamesVersion { get; init; }
+}
 
 /// <summary>Captures the server's state for the recovery copies. Only one call may run at a time.</summary>
 internal sealed class RecoveryPoints(
@@ -71,7 +75,10 @@ internal sealed class RecoveryPoints(
 
         long needed = _last is { } last && await IsIdleAsync(last.Place, place, cancellationToken) ? last.NeededPosition : place.Position;
         string? record = options.IsCluster ? null : parts.Disks?.DescribeForRecovery();
-        return _last = new RecoveryPoint(place, needed, timestamp, log is null ? null : (log, log.End), NamesFailure is null, record);
+        return _last = new RecoveryPoint(place, needed, timestamp, log is null ? null : (log, log.End), NamesFailure is null, record)
+        {
+            NamesVersion = log is null ? null : Steps.Version,
+        };
     }
 
     /// <summary>

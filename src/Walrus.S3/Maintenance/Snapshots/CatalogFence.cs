@@ -14,6 +14,9 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
         + "back. Otherwise run 'walrus s3 restore --locked' to recover the versions in compliance mode. If there are none, run "
         + "'walrus s3 restore --discard-snapshot' to give up the objects and start with empty buckets.";
 
+    private const string BehindCopies = "The S3 database lacks changes that the recovery copies have. Put the right one back, or stop the "
+        + "server and run 'walrus restore --from-disks --replace'. To keep this database, start once with --ledger-was-restored.";
+
     private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
 
     private volatile Approval? _approval;
@@ -42,12 +45,14 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
         SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
         string? refusal = new RecoveredNames(setup.Folder).AreDueFor(state) ? RecoveredNames.Loading
             : HasMissedRestore(state, newest) ? SnapshotExpired
-            : IsCurrent(state, newest) ? null
+            : IsCurrent(state, newest) ? (IsBehindCopies(state) ? BehindCopies : null)
             : setup.HasRecoveryCopies ? RecoveredNames.OnDisks
             : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
             + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
         health.Report(Outdated, refusal);
         _isRefusing = refusal is not null;
+        if (refusal is null)
+            setup.CopiedVersion = null;
         _approval = refusal is null ? new Approval(failures, newest?.Blob.Id) : null;
         return refusal is null ? state : throw S3Exception.ServiceUnavailable(refusal);
     }
@@ -79,4 +84,7 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
         // local replica lags, or after a ledger restore.
         return state.Head is not null && (index.Find(state.Head) is not { } head || head.Rank.CompareTo(newest.Rank) >= 0);
     }
+
+    private bool IsBehindCopies(SnapshotState state) =>
+        !state.IsRestored && setup.CopiedVersion is { } copied && CatalogVersion.Of(state).IsBefore(copied);
 }

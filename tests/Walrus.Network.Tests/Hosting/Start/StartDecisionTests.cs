@@ -3,6 +3,7 @@ using Walrus.Hosting.Process;
 using Walrus.Hosting.Start;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
+using Walrus.S3.Catalog;
 
 namespace Walrus.Hosting.Tests.Start;
 
@@ -13,6 +14,7 @@ public sealed class StartDecisionTests
     private static readonly NetworkId Other = NetworkId.Parse($"0x{new string('2', 64)}");
     private static readonly DateTimeOffset Restore = new(2030, 1, 2, 0, 0, 0, TimeSpan.Zero);
     private static readonly DateTimeOffset Before = Restore.AddDays(-1), After = Restore.AddDays(1);
+    private static readonly CatalogVersion Copied = new(LastId: 9, Snapshot: 2, IsSettled: true, LastChange: 5);
 
     private static readonly Func<StartEvidence, StartEvidence>[][] Choices =
     [
@@ -40,6 +42,10 @@ public sealed class StartDecisionTests
             static e => e with { Copies = [new("a copy", After, "entry") { IsAhead = true }] },
             static e => e with { Copies = [new("a copy", Before, "entry") { IsAhead = true }] },
             static e => e with { Copies = [new("a copy", After, "entry") { IsAhead = true, IsDiscarded = true }] },
+            static e => WithCopiedNames(e),
+            static e => WithCopiedNames(e) with { Names = Copied },
+            static e => WithCopiedNames(e) with { Names = Copied with { LastChange = 4 } },
+            static e => WithCopiedNames(e) with { Names = Copied with { LastId = 1 }, AreNamesRestored = true },
         ],
     ];
 
@@ -84,7 +90,18 @@ public sealed class StartDecisionTests
     [Fact]
     public void Copies_are_discarded_only_on_purpose() => Check(
         static (_, plan) => plan.Discards is not [],
-        static (evidence, _) => evidence.LedgerWasRestored || evidence is { IsCluster: true, IsRestoreNew: true });
+        static (evidence, plan) => evidence.LedgerWasRestored || evidence is { IsCluster: true, IsRestoreNew: true }
+            || (evidence.AreNamesRestored && plan.Discards is ["names log 1"]));
+
+    [Fact]
+    public void Newer_names_are_set_aside_and_never_overwritten() => Check(
+        static (evidence, plan) => plan.Refusal is null && evidence is { CommitteeOrders: false, Names: { } names } && names != Copied,
+        static (_, plan) => plan.Discards.Contains("names log 1"));
+
+    [Fact]
+    public void S3_compares_a_database_that_the_start_could_not_read() => Check(
+        static (evidence, plan) => plan.Refusal is null && evidence is { Names: null, Copies: [{ Names: not null }] },
+        static (evidence, plan) => evidence.LedgerWasRestored || plan.CopiedNames == Copied);
 
     [Fact]
     public void A_newer_copy_is_never_ignored() => Check(
@@ -103,7 +120,7 @@ public sealed class StartDecisionTests
         {
             Network: not null, LedgerWasRestored: false, IsGracePending: false, IsRestoreNew: false, NamesDatabase: null, Takeovers: [],
             Traces: [], Copies: [] or [{ IsAhead: false }],
-        },
+        } && (evidence.Names ?? Copied) == Copied,
         static (_, plan) => plan is { Kind: StartKind.Continue, Changes: [] });
 
     private static TraceEvidence Trace(NetworkId network, DateTimeOffset time)
@@ -112,6 +129,9 @@ public sealed class StartDecisionTests
             network, 7, default, (ulong)time.ToUnixTimeMilliseconds(), new Epoch(1), default, default, default, default, null);
         return new TraceEvidence(new LedgerTrace("the slivers", last) { Folder = "store" });
     }
+
+    private static StartEvidence WithCopiedNames(StartEvidence evidence) =>
+        evidence with { Copies = [new("a copy", After, "entry") { Names = new(new("log", 1, 0), 1, After) { Version = Copied } }] };
 
     private static TraceEvidence Old(StartEvidence evidence) =>
         Trace(Own, Before) with { IsAhead = evidence.Network is not null, PredatesRestore = evidence.Network is not null };
