@@ -148,13 +148,12 @@ internal static class StartDecision
     {
         CopyEvidence[] copies = MayDiscard(evidence) ? [] : [.. NewerCopies(evidence)];
         TraceEvidence[] ahead = evidence.LedgerWasRestored || evidence.IsRestoreNew ? [] : [.. evidence.Ahead];
+        if (FindAbsentDisk(evidence, copies, ahead) is { } missed)
+            return missed;
         if (copies is [var copy, ..])
         {
-            string advice = copy.Time < evidence.Restored && !evidence.IsRestoreNew
-                ? "That disk has missed the last restore, so rename that folder."
-                : $"Put the newer ledger back, or run `{evidence.RecoveryCommand} --replace`. If the copy is from another server, rename "
-                    + "its folder.";
-            return $"The ledger lacks blocks of {copy.Description}. {advice} {KeepLedger}";
+            return $"The ledger lacks blocks of {copy.Description}. Put the newer ledger back, or run `{evidence.RecoveryCommand} "
+                + $"--replace`. If the copy is from another server, rename its folder. {KeepLedger}";
         }
 
         if (ahead is not [{ Trace: var trace }, ..])
@@ -165,6 +164,22 @@ internal static class StartDecision
             : $"has a different block {last} from the one that {trace.Data} followed";
         return $"The ledger in {evidence.Place} {what}. Put the newer ledger back; if there is none, start once with "
             + "--ledger-was-restored.";
+    }
+
+    /// <summary>
+    /// Explains the case that only disks are ahead, with blocks from before a restore that the server has gone on from. The advice names
+    /// every flag that the next start needs.
+    /// </summary>
+    private static string? FindAbsentDisk(StartEvidence evidence, CopyEvidence[] copies, TraceEvidence[] ahead)
+    {
+        bool hasMissedRestore = !evidence.IsRestoreNew
+            && copies.All(copy => copy.Time < evidence.Restored)
+            && ahead.All(found => found.Trace.Folder is not null && found.Trace.Time < evidence.Restored);
+        if (!hasMissedRestore || (copies.FirstOrDefault()?.Description ?? ahead.FirstOrDefault()?.Trace.Data) is not { } data)
+            return null;
+        string flags = FindUnclaimed(evidence) is null ? "--ledger-was-restored" : "--ledger-was-restored --take-over";
+        return $"The ledger lacks blocks of {data}. That disk has missed the last restore. Start once with {flags}, which keeps this "
+            + "ledger, and sets a newer copy aside.";
     }
 
     /// <summary>Refuses slivers that may still belong to the original server, if this server is a restored copy.</summary>

@@ -115,6 +115,16 @@ public sealed class StartDecisionTests
         static (evidence, plan) => evidence.TookOver || plan.Changes.Contains(StartChange.RememberTakeover));
 
     [Fact]
+    public void The_flags_that_are_advised_for_an_absent_disk_are_enough() => Check(
+        static (evidence, plan) => plan.Refusal?.Contains("missed the last restore", StringComparison.Ordinal) == true
+            && evidence is { CommitteeOrders: false, NamesDatabase: null, Traces: [] or [{ IsLocked: false, RemoteUser: null }] },
+        static (evidence, plan) => StartDecision.FindRefusal(evidence with
+        {
+            LedgerWasRestored = true,
+            TakesOver = evidence.TakesOver || plan.Refusal!.Contains("--take-over", StringComparison.Ordinal),
+        }) is null);
+
+    [Fact]
     public void An_ordinary_start_changes_nothing() => Check(
         static (evidence, _) => evidence is
         {
