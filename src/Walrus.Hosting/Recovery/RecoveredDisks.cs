@@ -42,7 +42,10 @@ internal static class RecoveredDisks
         void Place(KnownDisk disk, string folder)
         {
             lost.Remove(disk);
-            placed.Add(disk with { Folder = folder, MountPoint = null });
+
+            // A path that had a disk mounted needs one again. Otherwise its empty mount point would pass for a blank disk.
+            string? mountPoint = record.Disks.FirstOrDefault(former => former.Folder == folder)?.MountPoint;
+            placed.Add(disk with { Folder = folder, MountPoint = mountPoint });
         }
     }
 
