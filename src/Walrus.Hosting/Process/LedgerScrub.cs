@@ -23,6 +23,9 @@ internal sealed partial class LedgerScrub(
     private const byte NoteVersion = 1;
     private const int NoteLength = 2 * sizeof(ulong) + 1;
 
+    // errno EIO.
+    private const int InputOutputError = 5;
+
     private static readonly Problem Damaged = new("journal_damaged") { IsLogged = false };
     private static readonly TimeSpan Pause = TimeSpan.FromDays(1);
     private static readonly TimeSpan PauseWhereNothingIsOrdered = TimeSpan.FromMinutes(1);
@@ -49,7 +52,7 @@ internal sealed partial class LedgerScrub(
             return StepResult.Done;
         }
 
-        await ScrubAsync(position, cancellationToken);
+        await ScrubAsync(position, isRepeated: false, cancellationToken);
         Period = time.GetElapsedTime(started) + Pause;
         return StepResult.Done;
     }
@@ -70,23 +73,44 @@ internal sealed partial class LedgerScrub(
         return _note.WriteAsync(writer.Written, stopping);
     }
 
-    private async Task ScrubAsync(long from, CancellationToken stopping)
+    private async Task ScrubAsync(long from, bool isRepeated, CancellationToken stopping)
     {
+        bool isSaving = false;
         try
         {
-            await _scrub.RunAsync(from, position => SaveAsync(position, stopping), stopping);
-            await SaveAsync(position: 0, stopping);
+            await _scrub.RunAsync(from, NoteAsync, stopping);
+            await NoteAsync(position: 0);
             registry.Report(Damaged, null);
         }
         catch (StorageException damage)
         {
-            Log.Damaged(logger, damage.Message);
-            registry.Report(Damaged, $"The ledger's journal is damaged: {damage.Message} Restore it before the next start.");
+            ReportDamage(damage.Message);
+        }
+        catch (IOException ex) when (ex.HResult == InputOutputError && !isSaving && journal is LocalLedgerJournal)
+        {
+            // One error may come from a loose cable. A second one means that the next start cannot read the journal either.
+            if (isRepeated)
+                ReportDamage($"the disk cannot read it ({ex.Message.TrimEnd('.')}).");
+            else
+                await ScrubAsync(from, isRepeated: true, stopping);
         }
         catch (IOException unreachable)
         {
             Log.Interrupted(logger, unreachable.Message);
         }
+
+        async ValueTask NoteAsync(long position)
+        {
+            (from, isSaving) = (position, true);
+            await SaveAsync(position, stopping);
+            isSaving = false;
+        }
+    }
+
+    private void ReportDamage(string damage)
+    {
+        Log.Damaged(logger, damage);
+        registry.Report(Damaged, $"The ledger's journal is damaged: {damage} Restore it before the next start.");
     }
 
     private static partial class Log

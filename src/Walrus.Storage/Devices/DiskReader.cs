@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Walrus.Core.Buffers;
 
@@ -32,10 +33,16 @@ internal sealed class DiskReader
     // Tiny pieces are read as a batch if there are this many, and they are this far apart on average.
     private const int MinSparsePieces = 8, MinSparseDistance = 16 << 10;
 
+    // errno EINTR, and EINVAL, with which a file system refuses direct I/O.
+    private const int Interrupted = 4, InvalidArgument = 22;
+
     private static readonly int Page = Environment.SystemPageSize;
 
     private readonly SemaphoreSlim _slots = new(MaxUnderWay);
     private readonly LruCache<(SafeFileHandle File, long Offset), StrongBox<uint>> _misses = new(RememberedReads);
+
+    /// <summary>The system call for a direct read. Tests replace it, because they cannot make a real disk fail.</summary>
+    public Func<SafeFileHandle, Span<byte>, long, int> ReadDirect { get; init; } = SystemCalls.TryRead;
 
     /// <inheritdoc cref="IStorageFile.ReadRunAsync"/>
     public async ValueTask<IMemoryOwner<byte>?> ReadRunAsync(SafeFileHandle file, long offset, int length)
@@ -47,12 +54,12 @@ internal sealed class DiskReader
         // If a direct read fails, the fallback to a normal read either succeeds or reports the error.
         bool isDirect = isCached == false && length > MaxShortRead && !IsPopular(file, offset);
         return await RunOnDiskThreadAsync(
-            () => (isDirect ? TryReadDirect(file, offset, length) : null) ?? ReadThroughCache(file, offset, length));
+            () => (isDirect ? TryReadDirect(file, offset, length, out _) : null) ?? ReadThroughCache(file, offset, length));
     }
 
     /// <inheritdoc cref="IStorageFile.ReadUncachedAsync"/>
     public async ValueTask<IMemoryOwner<byte>?> ReadUncachedAsync(SafeFileHandle file, long offset, int length) =>
-        await RunOnDiskThreadAsync(() => TryReadDirect(file, offset, length) ?? ReadThroughCache(file, offset, length));
+        await RunOnDiskThreadAsync(() => ReadUncached(file, offset, length));
 
     /// <inheritdoc cref="IStorageFile.TryReadScatteredAsync"/>
     public async ValueTask<bool> TryReadScatteredAsync(SafeFileHandle file, IReadOnlyList<(long Offset, Memory<byte> Target)> pieces)
@@ -118,16 +125,37 @@ internal sealed class DiskReader
         }
     }
 
-    private static RunBuffer? TryReadDirect(SafeFileHandle file, long offset, int length)
+    /// <summary>The cache would hide a bad sector until the next reboot, so it is used only if direct I/O is not supported.</summary>
+    private RunBuffer? ReadUncached(SafeFileHandle file, long offset, int length)
     {
+        if (TryReadDirect(file, offset, length, out int error) is { } run)
+            return run;
+        return error is 0 or InvalidArgument
+            ? ReadThroughCache(file, offset, length)
+            : throw new IOException($"{Marshal.GetPInvokeErrorMessage(error)} near byte {offset}", error);
+    }
+
+    /// <param name="error">The system's error code. It is 0 if the file is too short, or cannot be opened for direct I/O.</param>
+    private RunBuffer? TryReadDirect(SafeFileHandle file, long offset, int length, out int error)
+    {
+        error = 0;
         using SafeFileHandle? direct = SystemCalls.TryOpenDirect(file);
         if (direct is null)
             return null;
         (long start, int bytes) = PagesAround(offset, length);
         RunBuffer pages = HugePages.Shared.Rent(bytes);
-        if (start + SystemCalls.TryRead(direct, pages.Memory.Span, start) >= offset + length)
-            return new RunBuffer(pages, pages.Memory.Slice((int)(offset - start), length));
+
+        // A read may end before a bad sector without an error. The next one reports it.
+        int done = 0, read;
+        while ((read = ReadDirect(direct, pages.Memory.Span[done..], start + done)) is > 0 or -Interrupted)
+        {
+            done += Math.Max(read, 0);
+            if (start + done >= offset + length)
+                return new RunBuffer(pages, pages.Memory.Slice((int)(offset - start), length));
+        }
+
         pages.Dispose();
+        error = -read;
         return null;
     }
 

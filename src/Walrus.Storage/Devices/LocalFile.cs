@@ -60,7 +60,7 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
     {
         int page = Environment.SystemPageSize, head = (int)(-offset & (page - 1));
         int length = buffers.Sum(static buffer => buffer.Length), pages = (length - head) / page * page;
-        using SafeFileHandle? direct = pages > 0 ? SystemCalls.TryOpenDirect(handle) : null;
+        using SafeFileHandle? direct = pages > 0 ? SystemCalls.TryOpenDirect(handle, writes: true) : null;
         if (direct is null)
         {
             Write(offset, buffers);

@@ -9,7 +9,7 @@ internal static partial class SystemCalls
     private const int PunchHoleKeepSize = 0x01 | 0x02;
     private const int NotNeeded = 4;
     private const uint WriteOnly = 2;
-    private const int ReadWrite = 2;
+    private const int ReadOnly = 0, ReadWrite = 2;
     private const int CloseOnExec = 0x80000;
     private const int LockExclusive = 2;
     private const int LockNoWait = 4;
@@ -116,7 +116,7 @@ internal static partial class SystemCalls
     }
 
     /// <summary>Opens a second handle to an open file that bypasses the page cache. Returns null if direct I/O is not supported.</summary>
-    public static SafeFileHandle? TryOpenDirect(SafeFileHandle handle)
+    public static SafeFileHandle? TryOpenDirect(SafeFileHandle handle, bool writes = false)
     {
         int direct = RuntimeInformation.ProcessArchitecture switch { Architecture.X64 => 0x4000, Architecture.Arm64 => 0x10000, _ => 0 };
         if (!OperatingSystem.IsLinux() || direct == 0)
@@ -126,7 +126,8 @@ internal static partial class SystemCalls
         {
             // Holding a reference keeps the descriptor number from being reused for another file.
             handle.DangerousAddRef(ref isHeld);
-            int descriptor = OpenDescriptor($"/proc/self/fd/{handle.DangerousGetHandle()}", ReadWrite | CloseOnExec | direct);
+            int flags = (writes ? ReadWrite : ReadOnly) | CloseOnExec | direct;
+            int descriptor = OpenDescriptor($"/proc/self/fd/{handle.DangerousGetHandle()}", flags);
             return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
         }
         finally
@@ -140,14 +141,14 @@ internal static partial class SystemCalls
     public static int TryWrite(SafeFileHandle handle, ReadOnlySpan<byte> bytes, long offset) =>
         (int)Math.Max(WriteAt(handle, bytes, bytes.Length, offset), 0);
 
-    /// <summary>Reads once from a direct I/O handle. Returns the number of bytes read, or 0 on error.</summary>
+    /// <summary>Reads once from a direct I/O handle. Returns the number of bytes read, or the negated error code.</summary>
     public static int TryRead(SafeFileHandle handle, Span<byte> bytes, long offset) =>
-        (int)Math.Max(ReadAt(handle, bytes, bytes.Length, offset), 0);
+        ReadAt(handle, bytes, bytes.Length, offset) is >= 0 and var read ? (int)read : -Marshal.GetLastPInvokeError();
 
     [LibraryImport("libc", EntryPoint = "lseek", SetLastError = true)]
     private static partial long Seek(SafeFileHandle handle, long offset, int origin);
 
-    [LibraryImport("libc", EntryPoint = "pread")]
+    [LibraryImport("libc", EntryPoint = "pread", SetLastError = true)]
     private static partial nint ReadAt(SafeFileHandle handle, Span<byte> bytes, nint length, long offset);
 
     [LibraryImport("libc", EntryPoint = "mmap")]

@@ -91,6 +91,32 @@ public sealed class DiskReaderTests : IDisposable
         await AssertReadsAsync(0, 4_000_000);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(8192)]
+    public async Task An_uncached_read_reports_a_bad_sector_although_the_cache_has_its_bytes(int sector)
+    {
+        const int InputOutputError = 5;
+        RandomAccess.Read(_file, new byte[Long], 0);
+        DiskReader reader = new()
+        {
+            ReadDirect = (file, bytes, offset) => offset < sector ? SystemCalls.TryRead(file, bytes[..4096], offset) : -InputOutputError,
+        };
+
+        IOException failure = await Assert.ThrowsAsync<IOException>(async () => await reader.ReadUncachedAsync(_file, 0, Long));
+
+        Assert.Equal(InputOutputError, failure.HResult);
+    }
+
+    [Fact]
+    public async Task An_uncached_read_uses_the_cache_if_the_file_system_refuses_direct_reads()
+    {
+        const int InvalidArgument = 22;
+        DiskReader reader = new() { ReadDirect = static (_, _, _) => -InvalidArgument };
+        using IMemoryOwner<byte>? run = await reader.ReadUncachedAsync(_file, 0, Long);
+        Assert.Equal(_bytes.AsSpan(0, Long), run!.Memory.Span);
+    }
+
     [Fact]
     public Task Concurrent_reads_each_return_the_correct_bytes() =>
         Task.WhenAll(Enumerable.Range(0, 200).Select(read => AssertReadsAsync(read * 20_011, 70_000 + read * 3001)));

@@ -17,6 +17,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Bookmarks;
+using Walrus.Storage.Devices;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
 using Walrus.Testing;
@@ -142,6 +143,27 @@ public sealed class ProblemTests : IAsyncLifetime
         await scrub.StepAsync(Cancel);
         Assert.Equal("journal_damaged", NamesOn(registry));
         Assert.Contains(segment, Assert.Single(registry.Check()).Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, "")]
+    [InlineData(2, "journal_damaged")]
+    public async Task The_scrub_takes_a_repeated_read_error_for_damage(int errors, string problem)
+    {
+        using TemporaryFolder folder = new();
+        int left = 0;
+        await using LocalLedgerJournal journal = new(new FaultyDevice(
+            new LocalDevice(folder.Path),
+            call => call.Kind == DeviceOperationKind.Read && left-- > 0 ? new DeviceFault(DeviceFaultKind.Error) : default));
+        await journal.AppendAsync(await journal.AcquireWriterAsync(Cancel), [new byte[5000]], Cancel);
+        HealthRegistry registry = CreateBoard();
+        left = errors;
+
+        await new LedgerScrub(
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance)
+            .StepAsync(Cancel);
+
+        Assert.Equal(problem, NamesOn(registry));
     }
 
     [Fact]
