@@ -114,7 +114,11 @@ public sealed record ActorParts
 public static class ActorExtensions
 {
     /// <summary>Adds a silo's placement, clock, replica and driver services.</summary>
-    public static IServiceCollection AddWalrusActors(this IServiceCollection services, ActorParts parts)
+    public static IServiceCollection AddWalrusActors(this IServiceCollection services, ActorParts parts) =>
+        services.AddLedgerActors(parts).AddNodeActors(parts);
+
+    /// <summary>Adds the first half of <see cref="AddWalrusActors"/>. After it, the process can use the ledger.</summary>
+    internal static IServiceCollection AddLedgerActors(this IServiceCollection services, ActorParts parts)
     {
         // Hosted services start in the order in which these steps add them.
         services.AddGrainCalls();
@@ -129,9 +133,14 @@ public static class ActorExtensions
         services.AddEpochSnapshots(parts.EpochSnapshots);
         services.AddConsensus(parts.Consensus);
         services.AddDrivers();
-        services.AddStorageNodes(parts);
-        services.AddJob<CheckpointKeeper>().AddJob<AvailabilityProver>();
         return services;
+    }
+
+    /// <summary>Adds the second half, which wakes the nodes and contacts their peers.</summary>
+    internal static IServiceCollection AddNodeActors(this IServiceCollection services, ActorParts parts)
+    {
+        services.AddStorageNodes(parts);
+        return services.AddJob<CheckpointKeeper>().AddJob<AvailabilityProver>();
     }
 
     /// <summary>Configures the grains' names and placement, and the serialization of exceptions between silos.</summary>

@@ -14,7 +14,6 @@ using Walrus.Grains;
 using Walrus.Grains.Blobs;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Jobs;
-using Walrus.Grains.Nodes;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Placement;
 using Walrus.Hosting.Dashboard;
@@ -50,32 +49,23 @@ public static class WalrusHostingExtensions
         ArgumentNullException.ThrowIfNull(parts);
         builder.Services.AddSingleton(parts.Transport);
         builder.Services.AddSingleton<IStorageNodeConnector>(parts.Transport);
-        builder.Services.AddWalrusActors(parts.ToActorParts());
-        ProcessProblems.Register(builder.Services, parts);
         // The health registry logs each problem once. The health checks would log it for every request.
         builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
-        builder.AddWalrusNodes(parts.Nodes, parts.NodeSettings);
-        builder.Services.AddHostedService(services => new NodeJobs<NodeStatements>(services, [parts.StatesRelease]));
-        builder.Services.AddSingleton(new DevelopmentMode(parts.TakesDevelopmentControls));
-        if (parts.TakesDevelopmentControls)
-            builder.Services.AddJob<ChallengeAdoption>();
-        if (parts is { TakesDevelopmentControls: true, StatesRelease: true })
-            builder.Services.AddJob<RuleAdoption>();
-        if (parts is { Scrub: { } scrub, RemoteLedger: null })
-            builder.Services
-                .AddSingleton(services => ActivatorUtilities.CreateInstance<LedgerScrub>(
-                    services, scrub, parts.Clock.Underlying, parts.Actors.JournalScrubBookmark))
-                .AddJob<LedgerScrub>();
+        ActorParts actors = parts.ToActorParts();
 
+        // The parts start from top to bottom, and stop in reverse.
+        builder.Services.AddLedgerActors(actors);
+        builder.Services.AddNodeAddresses(parts.Nodes);
+        builder.Services.AddNodeActors(actors);
+        ProcessProblems.Register(builder.Services, parts);
+        builder.AddWalrusNodes(parts.Nodes, parts.NodeSettings);
+        builder.Services.AddRuleJobs(parts);
+        builder.Services.AddJournalScrub(parts);
         BlobServices.Register(builder.Services, parts.Gateway ?? parts.S3?.Setup.Gateway ?? new GatewaySettings());
         if (parts.Gateway is { } gateway)
             builder.AddWalrusGateway(gateway, parts.Account);
         if (parts.Dashboard is { } dashboard)
-        {
-            builder.Services.AddSingleton(services => new DashboardHost(services, dashboard));
-            builder.Services.AddHostedService(static services => services.GetRequiredService<DashboardHost>());
-        }
-
+            builder.Services.AddListener(services => new DashboardHost(services, dashboard));
         if (parts.S3 is { } s3)
             builder.Services.AddS3(s3.Setup);
         if (parts.Keeper is { } keeper)
@@ -83,11 +73,7 @@ public static class WalrusHostingExtensions
 
         // S3 starts listening last, so that its default port never takes one that the operator has chosen for another role.
         if (parts.S3 is { Endpoint: not null } listening)
-        {
-            builder.Services.AddSingleton(services => new S3Host(services, listening));
-            builder.Services.AddHostedService(static services => services.GetRequiredService<S3Host>());
-        }
-
+            builder.Services.AddListener(services => new S3Host(services, listening));
         builder.Services.AddOutlook(parts);
         return builder;
     }
@@ -123,6 +109,40 @@ public static class WalrusHostingExtensions
         return silo.UseSiloMetadata(metadata);
     }
 
+    private static void AddListener<T>(this IServiceCollection services, Func<IServiceProvider, T> create)
+        where T : class, IHostedService =>
+        services.AddSingleton(create).AddHostedService(static provider => provider.GetRequiredService<T>());
+
+    /// <summary>Updates the addresses before the nodes wake, so that a healing node does not use its peers' old ones.</summary>
+    private static void AddNodeAddresses(this IServiceCollection services, IReadOnlyList<HostedNode> nodes)
+    {
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeAddresses>(provider, nodes));
+
+        // The job runs first, because the start waits for its step.
+        services.AddSingleton<IHostedService, JobRunner>(
+            static provider => provider.CreateRunner(provider.GetRequiredService<NodeAddresses>()));
+        services.AddHostedService(static provider => provider.GetRequiredService<NodeAddresses>());
+    }
+
+    private static void AddRuleJobs(this IServiceCollection services, ProcessParts parts)
+    {
+        services.AddHostedService(provider => new NodeJobs<NodeStatements>(provider, [parts.StatesRelease]));
+        services.AddSingleton(new DevelopmentMode(parts.TakesDevelopmentControls));
+        if (parts.TakesDevelopmentControls)
+            services.AddJob<ChallengeAdoption>();
+        if (parts is { TakesDevelopmentControls: true, StatesRelease: true })
+            services.AddJob<RuleAdoption>();
+    }
+
+    private static void AddJournalScrub(this IServiceCollection services, ProcessParts parts)
+    {
+        if (parts is not { Scrub: { } scrub, RemoteLedger: null })
+            return;
+        services.AddSingleton(provider =>
+            ActivatorUtilities.CreateInstance<LedgerScrub>(provider, scrub, parts.Clock.Underlying, parts.Actors.JournalScrubBookmark));
+        services.AddJob<LedgerScrub>();
+    }
+
     private static void AddWalrusNodes(this IHostApplicationBuilder builder, IReadOnlyList<HostedNode> nodes, NodeSettings settings)
     {
         builder.Services.AddSingleton(settings);
@@ -132,13 +152,6 @@ public static class WalrusHostingExtensions
             builder.Services.AddSingleton(services => new StorageNodeHost(node, services));
         }
 
-        // Update the addresses before the nodes wake, because a healing node would otherwise contact its peers at their old addresses.
-        int driver = builder.Services.Index().Single(static entry => entry.Item.ImplementationType == typeof(NodeJobs<NodeDriver>)).Index;
-        builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<NodeAddresses>(services, nodes));
-        builder.Services.Insert(driver, ServiceDescriptor.Singleton<IHostedService, JobRunner>(
-            static services => services.CreateRunner(services.GetRequiredService<NodeAddresses>())));
-        builder.Services.Insert(driver + 1, ServiceDescriptor.Singleton<IHostedService, NodeAddresses>(
-            static services => services.GetRequiredService<NodeAddresses>()));
         // One hosted service opens all listeners, because a hosted service type can be registered only once.
         builder.Services.AddHostedService<StorageNodeHosts>();
         builder.Services.AddHostedService<NodeGauges>();
