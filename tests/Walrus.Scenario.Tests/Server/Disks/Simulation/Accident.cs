@@ -24,6 +24,12 @@ public enum Accident
     /// <summary>The data folder is rebuilt from the disks, and the server is later started with the old folder by mistake.</summary>
     OldDataFolderReturns,
 
+    /// <summary>The data folder disappears while users write. It is rebuilt from the disks after the server has stopped.</summary>
+    DataFolderDeleted,
+
+    /// <summary>S3's database loses its last commits. The start is refused, and the folder is rebuilt from the disks.</summary>
+    DatabaseWentBack,
+
     /// <summary>
     /// One bucket changes from the full encoding to the compact encoding, and another does the reverse. A run that includes this scenario
     /// uses both encodings from the start.

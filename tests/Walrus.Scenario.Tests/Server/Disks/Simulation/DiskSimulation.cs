@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Walrus.Client.Json;
 using Walrus.Server.Tests.Recovery;
 
@@ -100,6 +102,8 @@ internal sealed class DiskSimulation : IAsyncDisposable
         Accident.DeadForWeeks => DieAsync(PickDisks(1)[0], epochs: _story.Pick(10, 20, 40, 60)),
         Accident.DataFolderLost => LoseDataFolderAsync(),
         Accident.OldDataFolderReturns => BringBackOldDataFolderAsync(),
+        Accident.DataFolderDeleted => DeleteDataFolderAsync(),
+        Accident.DatabaseWentBack => RollBackDatabaseAsync(),
         Accident.Convert => ConvertAsync(),
         Accident.Crowding => CrowdAsync(percent: _story.Pick(60, 85, 90)),
         _ => PassTimeAsync(),
@@ -329,8 +333,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     /// </summary>
     private async Task<string> LoseDataFolderAsync()
     {
-        await _site.Gateway.WaitForAsync("every disk has the new blobs and the keys", status =>
-            status.IsSettled() && status.Processes[0].Recovery?.KeyShares == _site.Layout.Disks);
+        await WaitUntilRecoverableAsync();
         if (_story.Pick(true, false))
         {
             _story.Tell("in a crash");
@@ -360,6 +363,44 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _site.ExchangeDataFolder(rebuilt);
         await _site.RestartAsync();
     }
+
+    private async Task DeleteDataFolderAsync()
+    {
+        await WaitUntilRecoverableAsync();
+        await _site.Services.WaitForCopiesAsync(Math.Min(4, _site.Layout.Disks));
+        CancellationToken stopping = _site.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        await _users.RunThroughAsync(async () =>
+        {
+            _site.ExchangeDataFolder();
+            await Until("the server stops by itself", () => stopping.IsCancellationRequested);
+            await _site.StopAsync();
+        });
+        await _site.RestoreFromDisksAsync("--replace");
+        await _site.RestartAsync();
+    }
+
+    private async Task RollBackDatabaseAsync()
+    {
+        string names = Path.Combine(_site.Data, "s3"), older = $"{_site.Data}-names";
+        await _site.StopAsync();
+        TemporaryFolder.Copy(names, older);
+        await _site.RestartAsync();
+        await _auditor.CheckRecoveryAsync();
+        await _users.RunAsync();
+        await WaitUntilRecoverableAsync();
+        await _site.Services.WaitForCopiesAsync(Math.Min(4, _site.Layout.Disks));
+        await _site.StopAsync();
+        Directory.Delete(names, recursive: true);
+        Directory.Move(older, names);
+
+        Assert.Contains("S3's database lacks changes", await _site.TryRestartAsync(), StringComparison.Ordinal);
+        await _site.RestoreFromDisksAsync("--replace");
+        await _site.RestartAsync();
+    }
+
+    private async Task WaitUntilRecoverableAsync() => await _site.Gateway.WaitForAsync(
+        "every disk has the new blobs and the keys",
+        status => status.IsSettled() && status.Processes[0].Recovery?.KeyShares == _site.Layout.Disks);
 
     private async Task BackUpAsync()
     {

@@ -10,6 +10,7 @@ public sealed class DiskSimulationTests
     [InlineData(1, Accident.AllBlank, Accident.OlderCopy, Accident.Outage)]
     [InlineData(6, Accident.Convert, Accident.BadSectors)]
     [InlineData(21, Accident.Convert, Accident.DataFolderLost, Accident.OldDataFolderReturns)]
+    [InlineData(26, Accident.DataFolderDeleted, Accident.DatabaseWentBack)]
     [InlineData(13, Accident.Convert, Accident.Crowding, Accident.DeadForDays)]
     public Task Failures_lose_no_data_and_the_server_recovers(int seed, params Accident[] accidents) =>
         DiskSimulation.RunAsync(seed, new Layout(Nodes: 4, Disks: 4), accidents);
@@ -38,6 +39,7 @@ public sealed class DiskSimulationTests
     [InlineData(23, 4, 2, Accident.Backup, Accident.OldDataFolderReturns, Accident.Backup, Accident.DataFolderLost)]
     [InlineData(24, 5, 5, Accident.Hang, Accident.Kill, Accident.DataFolderLost, Accident.Full, Accident.DataFolderLost)]
     [InlineData(25, 4, 4, Accident.ReadOnly, Accident.Convert, Accident.Crowding, Accident.DataFolderLost)]
+    [InlineData(27, 4, 6, Accident.Convert, Accident.DatabaseWentBack, Accident.Time, Accident.DataFolderDeleted)]
     public Task A_lost_data_folder_is_rebuilt_between_other_failures(int seed, int nodes, int disks, params Accident[] accidents) =>
         DiskSimulation.RunAsync(seed, new Layout(nodes, disks), accidents);
 

@@ -118,7 +118,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
 
     public Task RestoreAsync() => RunAsync("restore", Archive, "--replace", "--discard-newer");
 
-    public Task RestoreFromDisksAsync() => RunAsync("restore", "--from-disks");
+    public Task RestoreFromDisksAsync(params string[] options) => RunAsync(["restore", "--from-disks", .. options]);
 
     /// <summary>Renames the data folder and returns its new path. Moves the replacement folder, if given, to the original path.</summary>
     public string ExchangeDataFolder(string? replacement = null)

@@ -36,6 +36,9 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
 
     public bool HasFilled => _capacityWhenFilled > 0;
 
+    // Users keep their settings, even when the data folder is gone.
+    private Dictionary<string, string> S3Variables => field ??= new S3Probe(site.Data).Variables;
+
     /// <summary>The acknowledged objects, and the acknowledged blobs that have not expired.</summary>
     private string[] LivePaths => [.. _acknowledged.Keys.Where(path => site.Epoch < _endEpochs.GetValueOrDefault(path, uint.MaxValue))];
 
@@ -157,7 +160,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
 
     private S3Client Connect()
     {
-        Dictionary<string, string> s3 = new S3Probe(site.Data).Variables;
+        Dictionary<string, string> s3 = S3Variables;
         return new(_connections, new(s3["AWS_ENDPOINT_URL"]), s3["AWS_ACCESS_KEY_ID"], s3["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
     }
 
@@ -264,7 +267,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     {
         if (path.StartsWith(Blobs, StringComparison.Ordinal))
             return new(method, new Uri(site.Gateway.BaseAddress!, path)) { Content = body is null ? null : new ByteArrayContent(body) };
-        Dictionary<string, string> s3 = new S3Probe(site.Data).Variables;
+        Dictionary<string, string> s3 = S3Variables;
         S3Signer signer = new(new Uri(s3["AWS_ENDPOINT_URL"]), s3["AWS_ACCESS_KEY_ID"], s3["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
         return signer.CreateRequest(method, path, body: body);
     }
