@@ -30,10 +30,8 @@ namespace Walrus.Hosting;
 public static class WalrusServer
 {
     private const int Stopped = 0;
+    private const int Failed = ServerFailure.ExitCode;
     private const int NeverStarts = 2;
-
-    /// <summary>The exit code for a failure that a restart may fix.</summary>
-    internal const int Failed = 1;
 
     // Requests in progress get this long to finish. StopRequest terminates the process if the whole shutdown takes too long.
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(4);

@@ -17,6 +17,9 @@ namespace Walrus.Hosting.Process;
 /// <summary>Explains and classifies the failures that prevent a server from starting or make it exit.</summary>
 internal static class ServerFailure
 {
+    /// <summary>The exit code for a failure that a restart may fix.</summary>
+    public const int ExitCode = 1;
+
     /// <summary>Describes the failure in one line.</summary>
     public static string Explain(Exception failure)
     {

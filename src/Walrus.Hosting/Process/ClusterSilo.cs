@@ -114,6 +114,6 @@ internal sealed class GivenUpProcess : IFatalErrorHandler
     public void OnFatalException(object? sender = null, string? context = null, Exception? exception = null)
     {
         Console.Error.WriteLine(exception is null ? GivenUp : ServerFailure.Explain(exception));
-        ProcessExit.Now(WalrusServer.Failed);
+        ProcessExit.Now(ServerFailure.ExitCode);
     }
 }

@@ -37,7 +37,7 @@ internal static class DevelopmentDeployment
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
                 await Console.Error.WriteLineAsync(failure.Message);
-                return WalrusServer.Failed;
+                return ServerFailure.ExitCode;
             }
         });
         return command;
