@@ -22,6 +22,7 @@ using Walrus.Hosting.S3;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
 using Walrus.Ledger.Stores;
+using Walrus.S3.Catalog;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
@@ -30,10 +31,8 @@ namespace Walrus.Hosting;
 public static class WalrusServer
 {
     private const int Stopped = 0;
+    private const int Failed = ServerFailure.ExitCode;
     private const int NeverStarts = 2;
-
-    /// <summary>The exit code for a failure that a restart may fix.</summary>
-    internal const int Failed = 1;
 
     // Requests in progress get this long to finish. StopRequest terminates the process if the whole shutdown takes too long.
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(4);
@@ -198,7 +197,9 @@ public static class WalrusServer
         builder.Services.AddDisks(options, process.Parts);
         builder.Services.AddRecovery(options, process.Parts);
         builder.Services.AddDiskOutlook(options, process.Parts);
-        builder.Services.AddSingleton(ProcessHistory.Locate(options, process.Parts.Clock));
+        builder.Services.AddSingleton(provider => new DeletionWatch(process.Parts.Journal, provider.GetService<ISqlEngine>()));
+        builder.Services.AddJob<DeletionWatch>();
+        builder.Services.AddSingleton(ProcessHistory.Locate(options));
         ReplacementMonitor.AddIfNoted(builder.Services, options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
         ListenerTls? tls = AddTls(builder.Services, options);

@@ -1,6 +1,7 @@
 using Walrus.Client.S3;
 using Walrus.Gateway;
 using Walrus.Ledger.Accounts;
+using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
 namespace Walrus.S3;
@@ -116,11 +117,11 @@ internal sealed class S3Setup
     /// </summary>
     public bool HasRecoveryCopies { get; set; }
 
-    /// <summary>
-    /// Whether the process was started with <c>--ledger-was-restored</c>. If the catalog and the ledger were rolled back together, S3 has
-    /// no other sign of the restore.
-    /// </summary>
-    public bool LedgerWasRestored { get; init; }
+    /// <summary>The version of the catalog in the recovery copies, until the fence has seen that the database is not older.</summary>
+    public CatalogVersion? CopiedVersion { get; set; }
+
+    /// <summary>The time of the ledger's last restore, as the start has determined it. Null if there has been none.</summary>
+    public DateTimeOffset? LastRestore { get; set; }
 
     /// <summary>
     /// The maximum total size of small files in the database. Beyond it, files are stored on the network before they are acknowledged.

@@ -9,8 +9,10 @@ using Walrus.Grains.Time;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Clusters;
+using Walrus.Hosting.Health;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.S3;
+using Walrus.Hosting.Start;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
@@ -48,9 +50,7 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         (_options, _keys, _journal, _given) = (options, keys, journal, given);
         _follower = options.Ledger is null ? null : new FollowerStart(options);
-        _checkpoints = options.DataFolder is { } folder && options.Journal != StorageKind.Memory
-            ? new LocalCheckpointStore(Path.Combine(folder, "checkpoints"))
-            : new MemoryCheckpointStore();
+        _checkpoints = LedgerData is { } data ? new LocalCheckpointStore(data.Checkpoints) : new MemoryCheckpointStore();
     }
 
     /// <summary>The parts that the host is built from.</summary>
@@ -65,8 +65,12 @@ public sealed class ServerProcess : IAsyncDisposable
     /// <summary>The reason why S3 does not run although the roles include it.</summary>
     internal string? S3Obstacle { get; private set; }
 
-    /// <summary>The failure of the ledger's store, if that has stopped the host.</summary>
-    internal Exception? StateFailure => _state?.Failure;
+    /// <summary>
+    /// The failure of the ledger's store, if that has stopped the host. If the journal is gone too, that is the cause instead. The server
+    /// must then exit, because a restart in an emptied folder could found a new network.
+    /// </summary>
+    internal Exception? StateFailure =>
+        _state?.Failure is { } failure ? DeletionWatch.Find(_journal, names: null) ?? (Exception)failure : null;
 
     /// <summary>Opens all resources that the options specify.</summary>
     /// <exception cref="OptionException">The options do not match the existing data.</exception>
@@ -79,11 +83,7 @@ public sealed class ServerProcess : IAsyncDisposable
             options = ClusterEntry.RecallName(options);
         else
             options = RecallOperator(options);
-        // A follower's journal may be empty or behind, so its nodes compare their slivers with the ledger only after it has caught up.
-        bool compares = options.Ledger is null || (options.LedgerWasRestored && await FollowerRewind.RunAsync(options, time, cancellation));
-        bool restored = compares && await new LedgerComparison(options).RunAsync(cancellation);
-        restored |= new PendingGrace(options).IsNoted;
-        new ReplacementNote(options).WriteIfFlagged();
+        StartPlan start = await StartSteps.RunAsync(options, time, cancellation);
         KeyRing keys = new(options.KeysFolder, options.Seed);
         Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
         SealedFounding? founding = null;
@@ -96,7 +96,7 @@ public sealed class ServerProcess : IAsyncDisposable
         ServerProcess process = new(options, keys, new StorageFactory(options).CreateJournal(), given);
         try
         {
-            await process.OpenAsync(time, restored, cancellation);
+            await process.OpenAsync(time, start, cancellation);
             process.Parts = process.Parts with { SealedFounding = founding?.Seal() };
             return process;
         }
@@ -137,7 +137,7 @@ public sealed class ServerProcess : IAsyncDisposable
         return options with { NodeName = note.Name, NodePort = url.Port, NodeTls = options.NodeTls ?? url.Scheme == Uri.UriSchemeHttps };
     }
 
-    private async Task OpenAsync(TimeProvider time, bool ledgerWasRestored, CancellationToken cancellationToken)
+    private async Task OpenAsync(TimeProvider time, StartPlan start, CancellationToken cancellationToken)
     {
         Genesis genesis = await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken);
         if (_follower is not null)
@@ -148,22 +148,22 @@ public sealed class ServerProcess : IAsyncDisposable
             _inUseMarks.Add(await azure.MarkInUseAsync(time));
         MemberKeys members = new(_keys, genesis) { IsFollower = _follower is not null };
         ProcessGateway gateway = new(_options, members);
-        _nodes = new ProcessNodes(_options, genesis, members, ledgerWasRestored);
+        _nodes = new ProcessNodes(_options, genesis, members, ledgerWasRestored: start.Kind == StartKind.ContinueAfterRestore);
         IReadOnlyList<PlannedNode> planned = _nodes.Plan();
         new Listeners(_options).RequireFree(planned.Select(static node => node.Index));
         gateway.SweepSpool();
         List<HostedNode> nodes = await _nodes.OpenAsync(planned, cancellationToken);
         await PrepareForRestoresAsync(nodes, time);
         Ed25519Account account = nodes.Count == 0 || Has(ServerRoles.Gateway) ? gateway.OpenAccount() : nodes[0].Node.Account;
-        if (LedgerFolder is { } folder)
-            OpenLedgerFolder(folder, genesis);
+        if (LedgerData is { } data)
+            OpenLedgerFolder(data, genesis);
         _options.Served?.Save(_options);
 
         Parts = new ProcessParts
         {
             Founding = await FoundAsync(genesis, cancellationToken),
             Journal = _journal,
-            Snapshots = LedgerFolder is null ? null : new LocalLedgerSnapshots(Path.Combine(LedgerFolder, "snapshots")),
+            Snapshots = LedgerData is null ? null : new LocalLedgerSnapshots(LedgerData.Snapshots),
             Events = _events,
             Checkpoints = _checkpoints,
             Clock = new NetworkClock(time),
@@ -181,7 +181,7 @@ public sealed class ServerProcess : IAsyncDisposable
         if (Parts.Gateway?.Development is { } development)
             Development = new DevelopmentAccountNote(development.Address, _keys.AccountFile(NetworkFounder.DevelopmentAccount));
         if (Has(ServerRoles.S3))
-            OpenS3(gateway.SpoolFolder, members);
+            OpenS3(gateway.SpoolFolder, members, start);
         if (Has(ServerRoles.Dashboard))
             Parts = Parts with { Dashboard = PlanDashboard() };
     }
@@ -194,18 +194,18 @@ public sealed class ServerProcess : IAsyncDisposable
         RewoundBookmarks rewound = new(_options);
         foreach (HostedNode hosted in nodes)
             hosted.Node.CorrectBookmark = rewound.Correct;
-        new PendingGrace(_options).EndAfter([.. nodes.Select(static hosted => hosted.Node)]);
+        if (_options.Data is { } data)
+            PendingGrace.EndAfter(data, [.. nodes.Select(static hosted => hosted.Node)]);
         if (_options.Slivers != StorageKind.Azure)
             return;
         SliverAccounts accounts = new(_options);
         _inUseMarks.AddRange(await Task.WhenAll(nodes.Select(hosted => accounts.MarksOf(hosted.Node.Name).AddAsync(time))));
     }
 
-    private void OpenLedgerFolder(string folder, Genesis genesis)
+    private void OpenLedgerFolder(DataFolder data, Genesis genesis)
     {
-        string events = Path.Combine(folder, "events");
-        (_state, _stateObstacle) = StateFolder.TryOpen(Path.Combine(folder, "state"), isExpected: Directory.Exists(events));
-        _events = new LocalEventLog(events, NetworkId.Of(genesis).Bytes) { MaxBytes = _options.EventLogSize ?? long.MaxValue };
+        (_state, _stateObstacle) = StateFolder.TryOpen(data);
+        _events = new LocalEventLog(data.Events, NetworkId.Of(genesis).Bytes) { MaxBytes = _options.EventLogSize ?? long.MaxValue };
     }
 
     /// <summary>Adds the parts that depend on the server's options and folders.</summary>
@@ -213,23 +213,27 @@ public sealed class ServerProcess : IAsyncDisposable
     {
         State = _state,
         StateObstacle = _stateObstacle,
-        JournalScrubBookmark = LedgerFolder is null
+        JournalScrubBookmark = LedgerData is null
             ? common.JournalScrubBookmark
-            : new LocalLedgerBookmark(Path.Combine(_options.DataFolder!, "checkpoints")) { FileName = "scrubbed" },
+            : new LocalLedgerBookmark(LedgerData.Checkpoints) { FileName = "scrubbed" },
         Following = _follower?.Settings,
         SignedBookmark = new StorageFactory(_options).CreateSignedBookmark(),
         ConfirmedBookmark = new StorageFactory(_options).CreateConfirmedBookmark(),
-        EpochSnapshots = LedgerFolder is null || !hasNodes ? null : new(SnapshotsIn("epochs"), SnapshotsIn("certificates")),
+        EpochSnapshots = LedgerData is { } data && hasNodes
+            ? new(new LocalLedgerSnapshots(data.EpochSnapshots), new LocalLedgerSnapshots(data.SnapshotCertificates))
+            : null,
         Consensus = PlanConsensus(),
         Keys = _keys,
         Spending = ProcessSpending.Open(_options, _keys, common.Founding.Genesis),
         WakeUpPause = TimeSpan.FromMilliseconds(250),
     };
 
-    private void OpenS3(string spoolFolder, MemberKeys members)
+    private void OpenS3(string spoolFolder, MemberKeys members, StartPlan start)
     {
         Ed25519Account? sponsor = _options.Dev ? members.Development() : null;
         (S3Parts? s3, S3Obstacle? obstacle) = S3Parts.Open(_options, _keys, spoolFolder, sponsor);
+        s3?.Setup.LastRestore = start.LastRestore;
+        s3?.Setup.CopiedVersion = start.CopiedNames;
         S3Obstacle = obstacle?.Reason;
         // The default roles include S3, so it is not an error if S3 was never set up. A lost key is always an error.
         bool isFault = obstacle is { IsKeyLost: true } || _options.Roles != ServerRoles.All;
@@ -237,19 +241,16 @@ public sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>The folder for the ledger's state, events and snapshots, or null if they are kept in memory.</summary>
-    private string? LedgerFolder =>
-        _options.DataFolder is { } folder && _options.Journal != StorageKind.Memory ? Path.Combine(folder, "ledger") : null;
-
-    private LocalLedgerSnapshots SnapshotsIn(string folder) => new(Path.Combine(LedgerFolder!, "snapshots", folder));
+    private DataFolder? LedgerData => _options.Journal == StorageKind.Memory ? null : _options.Data;
 
     /// <summary>Initializes a replicated journal from a snapshot, if the journal is new and no other process shares it.</summary>
     private async Task JoinAsync(Genesis genesis, TimeProvider time, CancellationToken cancellationToken)
     {
         bool isShared = _options.IsCluster && (_options.Journal != StorageKind.Local || _options.LedgerFolder is not null);
-        if (!_options.JoinsFromSnapshot || isShared || LedgerFolder is null || await _journal.GetHeadAsync(cancellationToken) > 1)
+        if (!_options.JoinsFromSnapshot || isShared || LedgerData is null || await _journal.GetHeadAsync(cancellationToken) > 1)
             return;
         // A follower from an earlier release has snapshots but no journal. It replays the ledger instead, which preserves its events.
-        LocalLedgerSnapshots snapshots = SnapshotsIn("");
+        LocalLedgerSnapshots snapshots = new(LedgerData.Snapshots);
         if ((await snapshots.ListAsync(cancellationToken)).Any(static position => position != EpochSnapshots.JoinedPosition))
             return;
         LedgerFounding founding = new(genesis, new BlsAggregateVerifier());
@@ -266,7 +267,7 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private ConsensusDependencies PlanConsensus() => new()
     {
-        Device = new(() => _options.DataFolder is { } data ? new LocalDevice(Path.Combine(data, "consensus")) : new MemoryDevice()),
+        Device = new(() => _options.Data is { } data ? new LocalDevice(data.Consensus) : new MemoryDevice()),
         KeysFolder = _options.KeysFolder ?? _options.DataFolder,
         Connector = _votes,
         Peers = new PeerAddresses(_options.Peers),
@@ -279,10 +280,10 @@ public sealed class ServerProcess : IAsyncDisposable
     private async Task<LedgerFounding> FoundAsync(Genesis genesis, CancellationToken cancellationToken)
     {
         LedgerFounding founding = new(genesis, new RememberingAggregateVerifier(new BlsAggregateVerifier()));
-        if (_options.DataFolder is { } data && FoundingNote.Exists(data))
+        if (_options.Data is { Founding.IsSet: true } data)
         {
             await founding.FoundAsync(_journal, cancellationToken);
-            FoundingNote.Remove(data);
+            data.Founding.Clear();
         }
 
         return founding;

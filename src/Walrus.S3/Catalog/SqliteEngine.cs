@@ -18,13 +18,19 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     private const string Settings =
         "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY";
 
-    private readonly string _file = Path.Combine(folder, "names.db");
+    private readonly string _file = FileIn(folder);
 
     // The writer has its own connection, because each commit invalidates the page cache of all other connections.
     private readonly ConcurrentStack<Session> _readers = [], _writers = [];
-    private volatile bool _isDisposed;
+    private volatile bool _isDisposed, _wasOpened;
 
-    public bool MayExist => File.Exists(_file);
+    public bool MayExist => _wasOpened || File.Exists(_file);
+
+    /// <summary>Whether the file was deleted or moved while in use. Open connections still work, but their commits end with them.</summary>
+    public bool IsDeleted => _wasOpened && PortableFile.IsGone(_file);
+
+    /// <summary>Whether to leave every file as it is. An ordinary connection deletes the write-ahead log when it closes.</summary>
+    public bool IsReadOnly { get; init; }
 
     public bool IsRemote => false;
 
@@ -40,6 +46,8 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     public string LoadStamp => "(SELECT schema_version FROM pragma_schema_version)";
 
     public string CountTables => "SELECT count(*) FROM sqlite_schema WHERE name = $1";
+
+    public static string FileIn(string folder) => Path.Combine(folder, "names.db");
 
     public string CreateTrigger(string name, string change, string condition, string statements) =>
         $"CREATE TRIGGER {name} AFTER {change} WHEN {condition} BEGIN {statements} END";
@@ -78,19 +86,33 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
 
     private static string ToJson(long[] ids) => $"[{string.Join(',', ids)}]";
 
+    /// <summary>Without these parameters, even a reader would create a write-ahead log, or rebuild the index of an existing one.</summary>
+    private string FindReadOnlyUri()
+    {
+        string parameter = !File.Exists($"{_file}-wal") ? "immutable=1" : File.Exists($"{_file}-shm") ? "readonly_shm=1" : "";
+        return $"file:{Uri.EscapeDataString(Path.GetFullPath(_file))}?{parameter}";
+    }
+
     private SqliteConnection Connect()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (!Directory.Exists(folder))
+        if (!_wasOpened && !Directory.Exists(folder))
         {
             DurableFile.CreateFolder(folder);
             PortableFile.MakeFolderPrivate(folder);
         }
 
         SqliteConnectionStringBuilder settings = new() { DataSource = _file, Pooling = false, DefaultTimeout = 10 };
+
+        // A new database in place of a deleted one would give some requests an empty catalog.
+        if (_wasOpened)
+            settings.Mode = SqliteOpenMode.ReadWrite;
+        if (IsReadOnly)
+            (settings.DataSource, settings.Mode) = (FindReadOnlyUri(), SqliteOpenMode.ReadOnly);
         SqliteConnection connection = new(settings.ConnectionString);
         connection.CreateFunction<byte[], int, byte[], byte[]>("next_key", KeyRange.NextKey, isDeterministic: true);
         connection.Open();
+        _wasOpened = true;
         return connection;
     }
 

@@ -18,7 +18,11 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// <param name="IsComplete">True if S3's catalog was read, or if there is no catalog to copy.</param>
 /// <param name="Disks">The server's record of its disks, as JSON.</param>
 internal sealed record RecoveryPoint(
-    LedgerPlace Place, long NeededPosition, long Timestamp, (NameLog Log, NameLogEnd End)? Names, bool IsComplete, string? Disks);
+    LedgerPlace Place, long NeededPosition, long Timestamp, (NameLog Log, NameLogEnd End)? Names, bool IsComplete, string? Disks)
+{
+    /// <summary>The version of S3's catalog at the end of the log.</summary>
+    public CatalogVersion? NamesVersion { get; init; }
+}
 
 /// <summary>Captures the server's state for the recovery copies. Only one call may run at a time.</summary>
 internal sealed class RecoveryPoints(
@@ -52,8 +56,10 @@ internal sealed class RecoveryPoints(
         NameLog? log = null;
         try
         {
+            // The last changes must reach the copies even if the data folder was deleted. The log is encrypted.
+            string folder = Directory.Exists(options.DataFolder) ? options.DataFolder : Path.GetTempPath();
             if (HasNames)
-                (place, log) = await Steps.TakeAsync(options.DataFolder!, FindMaxLogGrowth(), cancellationToken);
+                (place, log) = await Steps.TakeAsync(folder, FindMaxLogGrowth(folder), cancellationToken);
             (NamesFailure, _failingSince) = (null, null);
             _hadNames |= log is not null;
         }
@@ -69,17 +75,20 @@ internal sealed class RecoveryPoints(
 
         long needed = _last is { } last && await IsIdleAsync(last.Place, place, cancellationToken) ? last.NeededPosition : place.Position;
         string? record = options.IsCluster ? null : parts.Disks?.DescribeForRecovery();
-        return _last = new RecoveryPoint(place, needed, timestamp, log is null ? null : (log, log.End), NamesFailure is null, record);
+        return _last = new RecoveryPoint(place, needed, timestamp, log is null ? null : (log, log.End), NamesFailure is null, record)
+        {
+            NamesVersion = log is null ? null : Steps.Version,
+        };
     }
 
     /// <summary>
     /// Returns how much the log of catalog changes may grow: 1% of the smallest disk or 10% of the data folder's free space, whichever is
     /// less, but at least <c>MinLogGrowth</c>.
     /// </summary>
-    private long FindMaxLogGrowth()
+    private long FindMaxLogGrowth(string folder)
     {
         IEnumerable<long> shares = from disk in disks.List() where disk is { IsEligible: true, Works: true } select disk.Space!.Total / 100;
-        return Math.Max(MinLogGrowth, shares.Append(options.Hardware.Measure(options.DataFolder!).Free / 10).Min());
+        return Math.Max(MinLogGrowth, shares.Append(options.Hardware.Measure(folder).Free / 10).Min());
     }
 
     /// <summary>

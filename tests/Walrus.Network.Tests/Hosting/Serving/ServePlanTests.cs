@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Walrus.Grains.Outlook;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
 using Walrus.Hosting.Serving;
 using Walrus.S3.Model;
 using Walrus.Server.Tests;
@@ -161,7 +160,7 @@ public sealed class ServePlanTests : IDisposable
         Directory.CreateDirectory(Path.Combine(_site.Folder.Root, "ledger"));
         _site.AssertRefuses(_site.Request(_site.Disks("a")), "did not found");
 
-        FoundingNote.Write(_site.Folder.Root);
+        new DataFolder(_site.Folder.Root).Founding.Set();
         Assert.Equal(4, _site.Plan(_site.Request(_site.Disks("a"))).Nodes);
     }
 

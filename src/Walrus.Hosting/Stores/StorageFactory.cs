@@ -23,6 +23,17 @@ internal sealed class StorageFactory(ServerOptions options)
         _ => new MemoryLedgerJournal(),
     };
 
+    /// <summary>
+    /// Creates the journal, or returns null if it is known to be empty. A local journal would create its folder, and a later <c>mv</c>
+    /// would then move the restored folder inside it.
+    /// </summary>
+    public ILedgerJournal? FindJournal() => options.Journal switch
+    {
+        StorageKind.Memory => null,
+        StorageKind.Local when !Directory.Exists(JournalFolder(options)) => null,
+        _ => CreateJournal(),
+    };
+
     /// <summary>Creates a client for the Azure container that holds the journal.</summary>
     public BlobContainerClient CreateLedgerContainer() =>
         Connect(ServerOptions.AzureName, () => options.AzureSettings.Access.Value.ConnectToBlobs(options.AzureConnection!, ForShortCalls()))
@@ -55,12 +66,12 @@ internal sealed class StorageFactory(ServerOptions options)
     /// <summary>Creates the record of how much of this process's fee budget is spent.</summary>
     public ILedgerBookmark CreateFeeBookmark() => CreateProcessBookmark("fees");
 
-    private ILedgerBookmark CreateProcessBookmark(string name) => options.DataFolder is { } data && options.Journal != StorageKind.Memory
-        ? new LocalLedgerBookmark(Path.Combine(data, "checkpoints")) { FileName = name, IsSynced = true }
+    private ILedgerBookmark CreateProcessBookmark(string name) => options.Data is { } data && options.Journal != StorageKind.Memory
+        ? new LocalLedgerBookmark(data.Checkpoints) { FileName = name, IsSynced = true }
         : new MemoryLedgerBookmark();
 
     /// <summary>Returns the folder of a local journal.</summary>
-    public static string JournalFolder(ServerOptions options) => options.LedgerFolder ?? Path.Combine(options.DataFolder!, "ledger");
+    public static string JournalFolder(ServerOptions options) => options.LedgerFolder ?? options.Data!.Ledger;
 
     /// <summary>Returns the folder that contains each node's local sliver store if <c>--disks</c> is not set.</summary>
     public static string SliverFolder(ServerOptions options) => DiskFolders.Slivers(options.DataFolder!);

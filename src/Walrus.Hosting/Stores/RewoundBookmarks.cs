@@ -1,5 +1,5 @@
 using Walrus.Core.Bcs;
-using Walrus.Hosting.Backups;
+using Walrus.Core.Files;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Blocks;
 
@@ -18,7 +18,7 @@ internal sealed class RewoundBookmarks
     /// <exception cref="OptionException">The file is damaged.</exception>
     public RewoundBookmarks(ServerOptions options)
     {
-        _file = options.DataFolder is { } data ? Path.Combine(data, "rewound-bookmarks") : null;
+        _file = options.Data?.RewoundBookmarks;
         try
         {
             foreach (string line in File.Exists(_file) ? File.ReadAllLines(_file) : [])
@@ -45,7 +45,7 @@ internal sealed class RewoundBookmarks
         IEnumerable<BlockHeader> rewoundBefore = _targets.Keys.Where(earlier => lost.Contains(_targets[earlier]));
         foreach (BlockHeader bookmark in rewoundBefore.Concat(lost).ToList())
             _targets[bookmark] = end;
-        LocalLedgerStore.Replace(_file, string.Concat(_targets.Select(static pair => $"{ToHex(pair.Key)}{ToHex(pair.Value)}\n")));
+        DurableFile.Replace(_file, string.Concat(_targets.Select(static pair => $"{ToHex(pair.Key)}{ToHex(pair.Value)}\n")));
         return true;
     }
 
