@@ -8,6 +8,7 @@ using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Maintenance.Rewinding;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Notifications;
 using Walrus.S3.Protocol;
@@ -69,6 +70,7 @@ internal static class S3Services
         services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>().AddSingleton<LockEndpoints>();
         services.AddSingleton<ManagementEndpoints>().AddSingleton<RequestBudget>().AddSingleton<RequestAccess>();
         services.AddSingleton<NotificationEndpoints>().AddSingleton<KeyEndpoints>();
+        services.AddSingleton<Rewinder>().AddSingleton<UndoEndpoints>();
         services.AddSingleton<StatusEndpoint>().AddSingleton<WebsiteEndpoint>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
     }
 }

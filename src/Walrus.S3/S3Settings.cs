@@ -37,6 +37,9 @@ public sealed record S3Settings
     /// <summary>The encoding of new buckets.</summary>
     internal BucketEncoding Encoding { get; init; }
 
+    /// <summary>How long new private buckets keep their old versions. Zero means that they get no undo.</summary>
+    internal TimeSpan Undo { get; init; }
+
     /// <summary>The buckets to create at startup if they do not exist. Their declared settings are applied at every startup.</summary>
     internal IReadOnlyList<DeclaredBucket> Buckets { get; init; } = [];
 

@@ -84,6 +84,26 @@ public sealed class WalrusTestBuckets
         CancellationToken cancellationToken = default) =>
         DeclareAsync(name, publicReads, versioning, corsOrigins, BucketEncoding.Compact, cancellationToken);
 
+    /// <summary>
+    /// Makes a bucket keep overwritten and deleted objects for a period, as <c>walrus s3 bucket set --undo</c> does. Until then, only the
+    /// root key can destroy them.
+    /// </summary>
+    /// <param name="period">
+    /// From one second to ten years, or zero to turn undo off. It passes by the network's clock with
+    /// <see cref="WalrusNetworkOptions.LikeProduction"/>, and else by the machine's.
+    /// </param>
+    /// <exception cref="ArgumentException">The bucket does not exist, or the period is out of range.</exception>
+    public async Task SetUndoAsync(string bucket, TimeSpan period, CancellationToken cancellationToken = default)
+    {
+        if (period != TimeSpan.Zero && !UndoPeriod.IsValid(period))
+            throw new ArgumentOutOfRangeException(nameof(period), period, "Expected a period from one second to ten years, or zero.");
+
+        await GetBucketAsync(bucket);
+        using HttpMessageHandler handler = CreateHandler();
+        S3Client root = new(handler, new Uri(Url), AccessKey, SecretKey, TimeProvider.System);
+        await root.SetUndoAsync(bucket, period, cancellationToken);
+    }
+
     /// <summary>Creates an access key that belongs to the same user as the root key, as <c>walrus s3 key create</c> does.</summary>
     /// <param name="buckets">The buckets whose objects the key may use, or null for all buckets.</param>
     /// <param name="readOnly">Whether the key may only list and read.</param>

@@ -114,7 +114,8 @@ public sealed class AddWalrusTests : PublishingTest
             EndpointReference web =
                 storage.ApplicationBuilder.AddContainer("web", "web").WithHttpEndpoint(targetPort: 80).GetEndpoint("http");
             storage.AddBucket("photos").WithPublicReads().WithCors("https://*.example").WithCors(web);
-            storage.AddBucket("backups");
+            var backups = storage.AddBucket("backups").WithUndo(TimeSpan.FromHours(2));
+            Assert.Throws<ArgumentOutOfRangeException>(() => backups.WithUndo(TimeSpan.Zero));
             storage.AddBucket("again", "photos").WithVersioning();
             storage.AddBucket("logs").WithEncoding(WalrusBucketEncoding.Full).WithEncoding(WalrusBucketEncoding.Compact);
             var sameLogs = storage.AddBucket("same-logs", "logs").WithEncoding(WalrusBucketEncoding.Compact);
@@ -122,7 +123,7 @@ public sealed class AddWalrusTests : PublishingTest
         });
 
         Assert.Equal(
-            "photos+public+cors=https://*.example+cors={web.bindings.http.url}+versioning,backups,logs+encoding=compact",
+            "photos+public+cors=https://*.example+cors={web.bindings.http.url}+versioning,backups+undo=7200s,logs+encoding=compact",
             (string?)resources["storage"]!["env"]!["Walrus__S3Buckets"]);
     }
 

@@ -33,6 +33,8 @@ public sealed class WalrusBucketResource : Resource, IResourceWithParent<WalrusR
 
     internal WalrusBucketEncoding? Encoding { get; set; }
 
+    internal TimeSpan? Undo { get; set; }
+
     /// <summary>The bucket's settings in the format of the server's <c>--s3-buckets</c> option, such as <c>+public</c>.</summary>
     internal List<ReferenceExpression> Settings { get; } = [];
 

@@ -61,6 +61,20 @@ public static partial class WalrusBuilderExtensions
         WithSetting(builder, ReferenceExpression.Create($"+versioning"));
 
     /// <summary>
+    /// Keeps overwritten and deleted objects for a period, so that <c>walrus s3 rewind</c> can put them back. Until then, only the root key
+    /// can destroy them, so combine this with <see cref="WithOwnKey"/>.
+    /// </summary>
+    /// <param name="period">From one second to ten years. If several resources name the same bucket, the longest period applies.</param>
+    public static IResourceBuilder<WalrusBucketResource> WithUndo(this IResourceBuilder<WalrusBucketResource> builder, TimeSpan period)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentOutOfRangeException.ThrowIfLessThan(period, TimeSpan.FromSeconds(1));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(period, TimeSpan.FromDays(3652.5));
+        builder.Resource.Undo = period;
+        return builder;
+    }
+
+    /// <summary>
     /// Sets the bucket's encoding. An existing bucket with another encoding is converted in the background. Its objects then get new blob
     /// ids, and earlier backups no longer cover them.
     /// </summary>
@@ -151,6 +165,8 @@ public static partial class WalrusBuilderExtensions
                 text.Append($"+cors={page.Scheme}://{FindOtherHost(page)}:{page.Property(EndpointProperty.Port)}");
             if (bucket.FirstOrDefault(static resource => resource.Encoding is not null)?.Encoding is { } encoding)
                 text.AppendLiteral(encoding == WalrusBucketEncoding.Compact ? "+encoding=compact" : "+encoding=full");
+            if (bucket.Max(static resource => resource.Undo) is { } undo)
+                text.AppendLiteral($"+undo={(long)undo.TotalSeconds}s");
         }
 
         return text.Build();

@@ -8,7 +8,7 @@ using Walrus.Client.Text;
 namespace Walrus.Cli.S3;
 
 /// <summary>
-/// The options of <c>walrus s3 bucket set</c>, which set the encoding and the quota, and offer shortcuts for common S3 bucket settings.
+/// The options of <c>walrus s3 bucket set</c>, which set the encoding, the quota and undo, and offer shortcuts for common S3 settings.
 /// </summary>
 internal sealed class BucketSetOptions
 {
@@ -39,6 +39,9 @@ internal sealed class BucketSetOptions
     private readonly Option<string> _encoding = CreateEncodingOption(
         "Convert the bucket in the background. Earlier backups will no longer cover it. Needs the root key.");
 
+    private readonly Option<string> _undo = CreateUndoOption(
+        "Keep deleted and overwritten objects this long for `walrus s3 rewind`, and then remove them. Needs the root key.");
+
     private readonly CommandConsole _console;
 
     public BucketSetOptions(CommandConsole console)
@@ -47,12 +50,15 @@ internal sealed class BucketSetOptions
         _quota.Accept(static text => ParseQuota(text) is not null, "a size such as 10GiB, or none");
         _versioning.Accept(static text => text is "on" or "suspended", "on or suspended");
         _origins.Accept(static text => text == None || Split(text).All(IsOrigin), "an origin such as https://app.example, or none");
-        Command = new Command("set", "Changes a bucket's encoding, quota, versioning or CORS rules.")
-            { _name, _encoding, _quota, _versioning, _origins };
+        Command = new Command("set", "Changes a bucket's encoding, quota, undo, versioning or CORS rules.")
+            { _name, _encoding, _quota, _undo, _versioning, _origins };
         Command.Validators.Add(result =>
         {
-            if (Array.TrueForAll([_encoding, _quota, _versioning, _origins], option => result.GetResult(option) is null))
-                result.AddError("Name a setting to change: --encoding, --quota, --versioning or --cors-origin.");
+            if (Array.TrueForAll([_encoding, _quota, _undo, _versioning, _origins], option => result.GetResult(option) is null))
+                result.AddError("Name a setting to change: --encoding, --quota, --undo, --versioning or --cors-origin.");
+            if (result.GetResult(_versioning)?.Tokens is [{ Value: "suspended" }]
+                && result.GetResult(_undo)?.Tokens is [{ Value: not UndoPeriod.Off }])
+                result.AddError("--undo needs versioning, so it cannot be combined with --versioning suspended.");
         });
     }
 
@@ -61,6 +67,10 @@ internal sealed class BucketSetOptions
     public static Option<string> CreateEncodingOption(string description) =>
         new Option<string>("--encoding") { Description = description, HelpName = "compact|full" }
             .Accept(static text => text is "compact" or "full", "compact or full");
+
+    public static Option<string> CreateUndoOption(string description) =>
+        new Option<string>("--undo") { Description = description, HelpName = "DURATION|off" }
+            .Accept(static text => UndoPeriod.TryParse(text) is not null, UndoPeriod.Expected);
 
     public async Task<IReport> ApplyAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)
     {
@@ -79,11 +89,18 @@ internal sealed class BucketSetOptions
             report.Add("quota", quota);
         }
 
+        if (parsed.GetValue(_undo) is { } undo)
+        {
+            await SetUndoAsync(s3, bucket, UndoPeriod.TryParse(undo)!.Value, cancellationToken);
+            report.Add("undo", undo);
+        }
+
         if (parsed.GetValue(_versioning) is { } versioning)
         {
+            bool endsUndo = versioning != "on" && await FindAsync(s3, bucket, cancellationToken) is { Undo: not null };
             XElement document = new("VersioningConfiguration", new XElement("Status", versioning == "on" ? "Enabled" : "Suspended"));
             await s3.SetBucketAsync(bucket, "versioning", $"{document}", cancellationToken);
-            report.Add("versioning", versioning);
+            report.Add("versioning", versioning).Add("undo", endsUndo ? UndoPeriod.Off : null);
         }
 
         if (parsed.GetValue(_origins) is { } origins)
@@ -93,6 +110,25 @@ internal sealed class BucketSetOptions
         }
 
         return report;
+    }
+
+    private static async Task<S3BucketBody?> FindAsync(S3Client s3, string bucket, CancellationToken cancellationToken) =>
+        Array.Find((await s3.GetStatusAsync(cancellationToken)).Buckets, found => found.Name == bucket);
+
+    private async Task SetUndoAsync(S3Client s3, string bucket, TimeSpan period, CancellationToken cancellationToken)
+    {
+        S3BucketBody? before = await FindAsync(s3, bucket, cancellationToken);
+        await s3.SetUndoAsync(bucket, period, cancellationToken);
+        if (period > TimeSpan.Zero && before is { Undo: null, Size.OldVersions: > 0 and var count })
+        {
+            await _console.Error.WriteLineAsync(
+                $"warning: The bucket already has {HumanText.Count(count, "old version")}. Unless locked, they are removed in "
+                + $"{HumanText.Duration(period)}. `--undo off` keeps them.");
+        }
+        else if (period == TimeSpan.Zero && before is { Undo: not null })
+        {
+            await _console.Error.WriteLineAsync("warning: Versioning stays on, and old versions now stay until they are deleted.");
+        }
     }
 
     private static long? ParseQuota(string text) =>

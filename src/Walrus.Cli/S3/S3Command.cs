@@ -20,6 +20,7 @@ internal static class S3Command
         Env(console),
         KeyCommand.Create(console),
         new Command("bucket", "Creates, changes and lists buckets.") { CreateBucket(console), SetBucket(console), ListBuckets(console) },
+        new RewindCommand(console).Create(),
         new Command("status", "Shows what is stored, how much more fits, conversions, costs, the last snapshot and holds.")
             .Calls(console, static async (s3, _, stop) => StatusReports.Summarize(await s3.GetStatusAsync(stop))),
         new Command("snapshot", "Saves all names and keys on the network now.")
@@ -49,12 +50,16 @@ internal static class S3Command
         Option<string> isPublic = Flag.Create("--public", "Anyone may list and read it, and it is not encrypted.");
         Option<string> encoding = BucketSetOptions.CreateEncodingOption(
             "Compact takes a third of the space, and survives fewer lost nodes; the server's --s3-encoding if not given.");
-        return new Command("create", "Creates a bucket, unless you have it already.") { name, isPublic, encoding }
+        Option<string> undo = BucketSetOptions.CreateUndoOption(
+            "Keep deleted and overwritten objects this long for `walrus s3 rewind`; the server's --s3-undo if not given.");
+        return new Command("create", "Creates a bucket, unless you have it already.") { name, isPublic, encoding, undo }
             .Calls(console, async (s3, parsed, cancellationToken) =>
             {
                 string bucket = parsed.GetRequiredValue(name);
-                await s3.CreateBucketAsync(bucket, parsed.Has(isPublic), cancellationToken, parsed.GetValue(encoding));
-                return new FieldReport().Add("name", parsed.GetValue(name)).Add("access", parsed.Has(isPublic) ? "public" : "private");
+                TimeSpan? period = UndoPeriod.TryParse(parsed.GetValue(undo));
+                await s3.CreateBucketAsync(bucket, parsed.Has(isPublic), cancellationToken, parsed.GetValue(encoding), period);
+                return new FieldReport().Add("name", bucket).Add("access", parsed.Has(isPublic) ? "public" : "private")
+                    .Add("undo", parsed.GetValue(undo));
             });
     }
 
@@ -126,6 +131,7 @@ internal static class S3Command
         "UpgradeIncomplete" => "`walrus status` lists the processes.",
         "MalformedPolicy" => "Correct the policy, and run the command again.",
         "NoSuchHold" => "`walrus s3 status` shows the holds.",
+        "RewindRefused" => "`walrus s3 status` shows how far back each bucket with undo reaches.",
         "NoSuchWebhook" => "`walrus s3 status` shows the webhooks.",
         "NoSuchEntity" or "EntityAlreadyExists" => "`walrus s3 key list` shows the keys.",
         "DatabaseIsCurrent" or "NoSuchSnapshot" or "QuotaExceeded" => "`walrus s3 status` shows the account and the last snapshot.",

@@ -21,6 +21,8 @@ internal sealed class S3Locator
 
     private const int MaxBytes = 64 << 10;
 
+    private static readonly string[] Names = ["--data", "--url", "--endpoint-url"];
+
     private readonly Option<string> _data =
         new Option<string>("--data")
         {
@@ -51,6 +53,10 @@ internal sealed class S3Locator
                 result.AddError("Use only one of --data, --url and --endpoint-url.");
         });
     }
+
+    /// <summary>Returns the option and the value that selected the server, for a command that is printed for the user.</summary>
+    public static IEnumerable<string> Repeat(ParseResult parsed) =>
+        Names.SelectMany(name => parsed.GetValue<string>(name) is { } value ? new[] { name, value } : []);
 
     /// <summary>Creates the handler for requests to the selected server.</summary>
     public HttpMessageHandler CreateHandler(ParseResult parsed) => HttpHandlers.Create(handler =>

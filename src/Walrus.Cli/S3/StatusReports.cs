@@ -40,6 +40,8 @@ internal static class StatusReports
             .Add("cost per epoch", HumanText.Wal(status.CostPerEpoch))
             .Add("epochs covered", status.EpochsCovered is { } epochs ? $"{epochs}" : null)
             .Add("last snapshot", status.LastSnapshot is { } taken ? HumanText.Time(taken) : "none yet");
+        foreach (S3BucketBody bucket in status.Buckets.Where(static bucket => bucket.Undo is not null))
+            text.Add($"undo {bucket.Name}", DescribeUndo(bucket));
         foreach (S3HoldBody hold in status.Holds ?? [])
         {
             string space = $"{Size(hold.Bytes)} held, {Size(hold.RetainedBytes)} freed at its end";
@@ -79,6 +81,10 @@ internal static class StatusReports
 
         long? Sum(Func<S3BucketBody, long?> value) => status.Buckets.Sum(value);
     }
+
+    private static string DescribeUndo(S3BucketBody bucket) =>
+        $"{HumanText.Duration(TimeSpan.FromSeconds(bucket.Undo!.Seconds))}, back to {bucket.Undo.DescribeReach()}: "
+        + $"{Size(bucket.Size?.OldBytes)} in {HumanText.Count(bucket.Size?.OldVersions ?? 0, "old version")}";
 
     private static string DescribeGaps(S3WebhookBody webhook) =>
         (webhook.WasRestored ? "; events from before a restore may be missing" : "")

@@ -192,14 +192,21 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         }
     }
 
-    /// <summary>Creates a bucket. Without an encoding, it gets the server's default.</summary>
-    public async Task CreateBucketAsync(string bucket, bool isPublic, CancellationToken cancellationToken, string? encoding = null)
+    /// <summary>Creates a bucket. Without an encoding or an undo period, it gets the server's default.</summary>
+    public async Task CreateBucketAsync(
+        string bucket, bool isPublic, CancellationToken cancellationToken, string? encoding = null, TimeSpan? undo = null)
     {
         Dictionary<string, string> headers = new() { ["x-amz-acl"] = isPublic ? "public-read" : "private" };
         if (encoding is not null)
             headers[S3Extensions.EncodingHeader] = encoding;
         if (encoding is not (null or "full"))
             await RequireEncodingsAsync(cancellationToken);
+        if (undo is { } period)
+        {
+            await RequireUndoAsync(cancellationToken);
+            headers[UndoPeriod.Header] = UndoPeriod.Format(period);
+        }
+
         using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Put, PathOf(bucket), headers: headers);
         RequireEmpty(await SendAsync(request, RequestTimeout, cancellationToken));
     }
@@ -210,6 +217,30 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         await RequireEncodingsAsync(cancellationToken);
         RequireEmpty(await SendAsync(HttpMethod.Put, $"/_walrus/encodings{PathOf(bucket)}", [("encoding", encoding)], cancellationToken));
     }
+
+    /// <summary>Sets how long a bucket keeps its old versions. Zero turns undo off.</summary>
+    public async Task SetUndoAsync(string bucket, TimeSpan period, CancellationToken cancellationToken)
+    {
+        await RequireUndoAsync(cancellationToken);
+        RequireEmpty(
+            await SendAsync(HttpMethod.Put, $"/_walrus/undo{PathOf(bucket)}", [("period", UndoPeriod.Format(period))], cancellationToken));
+    }
+
+    /// <summary>Checks that a bucket can be rewound, and fixes the moment. This changes nothing.</summary>
+    public async Task<S3RewindBody> BeginRewindAsync(string bucket, S3RewindOrder order, CancellationToken cancellationToken)
+    {
+        await RequireUndoAsync(cancellationToken);
+        return await PostRewindAsync(
+            PathOf(bucket), JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3RewindOrder), cancellationToken);
+    }
+
+    /// <summary>Counts what a rewind would change among the next keys.</summary>
+    public Task<S3RewindBody> CountRewindAsync(string bucket, S3RewindBody rewind, CancellationToken cancellationToken) => PostRewindAsync(
+        $"{PathOf(bucket)}/count", JsonSerializer.SerializeToUtf8Bytes(rewind, S3Json.Default.S3RewindBody), cancellationToken);
+
+    /// <summary>Rewinds the next keys. The first call takes the completed count, and starts again at the first key.</summary>
+    public Task<S3RewindBody> ApplyRewindAsync(string bucket, S3RewindBody rewind, CancellationToken cancellationToken) => PostRewindAsync(
+        $"{PathOf(bucket)}/apply", JsonSerializer.SerializeToUtf8Bytes(rewind, S3Json.Default.S3RewindBody), cancellationToken);
 
     /// <summary>Replaces a setting such as <c>cors</c> with a document, or deletes the setting if the document is null.</summary>
     public async Task SetBucketAsync(string bucket, string setting, string? document, CancellationToken cancellationToken)
@@ -348,6 +379,20 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     {
         if ((await GetStatusAsync(cancellationToken)).DefaultEncoding is null)
             throw new S3ClientException("UpgradeIncomplete", "A bucket's encoding needs release 1.3 in every process of the cluster.");
+    }
+
+    /// <summary>Throws if the server is too old for undo, because it would ignore the header.</summary>
+    private async Task RequireUndoAsync(CancellationToken cancellationToken)
+    {
+        if ((await GetStatusAsync(cancellationToken)).DefaultUndoSeconds is null)
+            throw new S3ClientException("UpgradeIncomplete", "This server is too old for undo. Upgrade every process of the cluster.");
+    }
+
+    private async Task<S3RewindBody> PostRewindAsync(string path, byte[] body, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Post, $"/_walrus/rewinds{path}", body: body);
+        return ReadJson(
+            await SendAsync(request, PageTimeout, cancellationToken), S3Json.Default.S3RewindBody, static rewind => rewind.BucketId > 0);
     }
 
     private async Task<S3SnapshotBody> RunLongAsync(string path, CancellationToken cancellationToken) => ReadJson(

@@ -34,6 +34,9 @@ internal sealed record S3StatusBody(
     /// <summary>The encoding of new buckets. Servers before release 1.3 send none of these properties.</summary>
     public string? DefaultEncoding { get; init; }
 
+    /// <summary>The undo period of new private buckets, which is 0 if they get none. Servers without undo do not send it.</summary>
+    public long? DefaultUndoSeconds { get; init; }
+
     /// <summary>The reason why compact buckets currently get full blobs.</summary>
     public string? Fallback { get; init; }
 
@@ -143,6 +146,8 @@ internal sealed record S3BucketBody(
 
     /// <summary>The bucket's blobs, or null until every process of the cluster has been upgraded.</summary>
     public S3SpaceBody? Space { get; init; }
+
+    public S3UndoBody? Undo { get; init; }
 }
 
 /// <summary>The response to <c>GET /bucket?walrus</c>. <c>OldVersions</c> includes delete markers.</summary>
@@ -241,6 +246,8 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSerializable(typeof(S3RestoreBody))]
 [JsonSerializable(typeof(S3LockedRestoreOrder))]
 [JsonSerializable(typeof(S3LockedRestoreBody))]
+[JsonSerializable(typeof(S3RewindOrder))]
+[JsonSerializable(typeof(S3RewindBody))]
 [JsonSerializable(typeof(S3ReceiptBody))]
 [JsonSerializable(typeof(S3ExtentBody[]))]
 [JsonSerializable(typeof(S3VerifiedBody))]

@@ -150,6 +150,7 @@ internal sealed class OptionParser(IConfiguration configuration)
         Keys = DeclaredKeyOptions.Read(configuration),
         Webhooks = WebhookOptions.Read(configuration),
         Encoding = Get(OptionTable.S3Encoding) ?? BucketEncoding.Full,
+        Undo = Get(OptionTable.S3Undo) ?? TimeSpan.Zero,
         InlineBytes = Get(OptionTable.S3Inline),
         Day = Get(OptionTable.S3Day),
         RootKey = (Get(OptionTable.S3AccessKey), Get(OptionTable.S3SecretKey)) switch

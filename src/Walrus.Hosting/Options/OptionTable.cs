@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Net;
 using Walrus.Client.Founding;
+using Walrus.Client.S3;
 using Walrus.Core.Parameters;
 using Walrus.Dashboard.SignIn;
 using Walrus.Evm.Abi;
@@ -263,6 +264,9 @@ internal static class OptionTable
     public static readonly TypedOption<BucketEncoding?> S3Encoding = Optional(
         "s3-encoding", OneOf(BucketEncoding.Compact, BucketEncoding.Full), "full",
         "encoding of new buckets; compact takes a third of the space, and survives fewer lost nodes");
+    public static readonly TypedOption<TimeSpan?> S3Undo = Optional(
+        "s3-undo", new ValueFormat<TimeSpan?>(UndoPeriod.Expected, UndoPeriod.TryParse), UndoPeriod.Off,
+        "how long new private buckets keep deleted and overwritten objects for `walrus s3 rewind`");
     public static readonly TypedOption<IReadOnlyList<DeclaredBucket>?> S3Buckets = Optional(
         "s3-buckets", new ValueFormat<IReadOnlyList<DeclaredBucket>?>(DeclaredBucket.Expected, DeclaredBucket.TryParseList), "none",
         "buckets that are created at the start if they are missing, each with optional settings");

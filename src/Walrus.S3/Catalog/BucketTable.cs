@@ -38,6 +38,13 @@ internal static class BucketTable
     public static Task<Bucket?> FindWalkedBucketAsync(this SqlSession db, long id) =>
         db.FindAsync($"{SelectWalked} AND s.bucket = $1", Read, id);
 
+    /// <summary>Finds the bucket with undo whose old versions take the most space. Returns null if they take none.</summary>
+    public static Task<Bucket?> FindLargestUndoAsync(this SqlSession db) => db.FindAsync(
+        $"""
+        {Select} JOIN version_usage v ON v.bucket = b.id WHERE v.total > 0 AND s.document LIKE '%"Undo":%' ORDER BY v.total DESC LIMIT 1
+        """,
+        Read);
+
     public static async Task<List<Bucket>> ListBucketsAsync(this SqlSession db)
     {
         List<Bucket> buckets = await db.QueryAsync(Select, Read);
@@ -74,7 +81,7 @@ internal static class BucketTable
             INSERT INTO bucket_setting (id, bucket, document, is_walked) VALUES ($1, $2, $3, $4)
             ON CONFLICT (bucket) DO UPDATE SET document = $3, is_walked = $4
             """,
-            await db.NewIdAsync(), bucket.Id, settings.Encode(), settings.HasExposedObjects || settings.Lifecycle is not null);
+            await db.NewIdAsync(), bucket.Id, settings.Encode(), settings is not { HasExposedObjects: false, Lifecycle: null, Undo: null });
 
         // The total is maintained only for buckets with a quota, so that other buckets avoid the cost.
         if (settings.Quota.HasValue != bucket.Settings.Quota.HasValue)

@@ -47,6 +47,15 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
         ) merged ORDER BY key, id DESC LIMIT $5
         """;
 
+    private const string LatestScan = $"""
+        SELECT * FROM (
+            SELECT * FROM (SELECT {Columns} FROM object o WHERE bucket = $1 AND key >= $2 AND key < $3 ORDER BY key LIMIT $4) objects
+            UNION ALL SELECT * FROM (
+                SELECT {Columns} FROM object_version o WHERE bucket = $1 AND key >= $2 AND key < $3 AND o.superseded IS NULL
+                ORDER BY key LIMIT $4) markers
+        ) merged ORDER BY key LIMIT $4
+        """;
+
     private const string NextUpload =
         $"SELECT {UploadTable.Columns} FROM upload WHERE bucket = $1 AND (key, token) > ($2, $3) AND key < $4 ORDER BY key, token LIMIT 1";
 
@@ -85,6 +94,10 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
     public Task<List<ObjectSummary>> ListObjectsAsync(SqlSession db, byte[] start, int limit) => delimiter.Length == 0
         ? db.QueryAsync(Scan, ReadSummary, bucket.Id, Max(start, _prefix), End, limit)
         : db.QueryAsync(SkipScan, ReadSummary, bucket.Id, Max(start, _prefix), End, limit, _prefix.Length, _delimiter);
+
+    /// <summary>Lists the latest version or delete marker of each key that sorts after the given one.</summary>
+    public Task<List<ObjectSummary>> ListLatestAsync(SqlSession db, string? after, int limit) => db.QueryAsync(
+        LatestScan, ReadSummary, bucket.Id, after is null ? _prefix : Max(After(after, isPrefix: false), _prefix), End, limit);
 
     /// <summary>Lists versions and delete markers by key, newest first.</summary>
     public Task<List<ObjectSummary>> ScanVersionsAsync(SqlSession db, VersionPosition start, int limit)

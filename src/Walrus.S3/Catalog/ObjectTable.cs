@@ -91,6 +91,17 @@ internal static class ObjectTable
         $"SELECT {OfCurrent} FROM object o WHERE o.id {db.InList} UNION ALL SELECT {OfOld} FROM object_version o WHERE o.id {db.InList}",
         Read, ids.ToArray());
 
+    /// <summary>Finds the noncurrent version or delete marker that was a key's latest at the given time, if it still exists.</summary>
+    public static async Task<StoredObject?> FindOldVersionAtAsync(this SqlSession db, Bucket bucket, string key, DateTimeOffset time)
+    {
+        StoredObject? found = await db.FindAsync(
+            $"SELECT {OfOld} FROM object_version o WHERE o.bucket = $1 AND o.key = $2 AND o.modified <= $3 ORDER BY o.key, o.age LIMIT 1",
+            Read, bucket.Id, key.ToUtf8(), time);
+        return found?.Summary.Superseded > time ? found : null;
+    }
+
+    public static Task<long> ReadLastIdAsync(this SqlSession db) => db.NumberAsync("SELECT last_id FROM state");
+
     public static async Task<bool> HasOlderVersionAsync(this SqlSession db, Bucket bucket, ObjectSummary version) => await db.NumberAsync(
         "SELECT id FROM object_version WHERE bucket = $1 AND key = $2 AND age > $3 LIMIT 1", bucket.Id, version.Key.ToUtf8(),
         -version.Id) != 0;

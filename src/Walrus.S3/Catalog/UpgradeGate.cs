@@ -20,6 +20,13 @@ internal sealed class UpgradeGate(ISqlEngine engine, ISiloStatusOracle silos, Cl
             throw Refuse("A key with a name, a chosen id or secret, several buckets, a policy or an end", OfExtendedKeys);
     }
 
+    /// <summary>Throws unless every gateway knows undo. An older one would let any key delete versions, and drop the setting.</summary>
+    public void RequireUndo()
+    {
+        if (!AllRun(Release.Current))
+            throw Refuse("Undo", Release.Current);
+    }
+
     private static S3Exception Refuse(string feature, Release needed) => new(
         409, "UpgradeIncomplete", $"{feature} needs release {needed} in every process of the cluster. Finish the upgrade, and try again.");
 

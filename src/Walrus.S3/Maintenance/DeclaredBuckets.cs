@@ -17,7 +17,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class DeclaredBuckets(
     S3Setup setup, CatalogDatabase catalog, CatalogFence fence, S3Health health, LedgerReplica replica, NetworkClock clock,
-    CompactStores compact, ILogger<DeclaredBuckets> logger) : IJob, IHostedService
+    CompactStores compact, UpgradeGate gate, ILogger<DeclaredBuckets> logger) : IJob, IHostedService
 {
     private const string TaskName = "create buckets";
 
@@ -69,7 +69,11 @@ internal sealed partial class DeclaredBuckets(
     {
         Bucket? found = await db.FindBucketAsync(declared.Name);
         Bucket bucket = found ?? new(Id: 0, declared.Name, S3Setup.RootUser, IsPublic: false, clock.Calendar.GetUtcNow());
-        bucket = bucket with { Settings = declared.ApplyTo(bucket.Settings) };
+        TimeSpan had = bucket.Settings.GetUndoPeriod();
+        TimeSpan undo = declared.Undo ?? (found is null && !declared.HasPublicReads ? setup.Settings.Undo : had);
+        if (undo > TimeSpan.Zero && undo != had)
+            gate.RequireUndo();
+        bucket = bucket with { Settings = declared.ApplyTo(bucket.Settings).WithUndo(undo, clock.Calendar.GetUtcNow()) };
         if (found is null)
             await db.InsertBucketAsync(bucket.CreatedAs(encoding));
         else if (declared.Encoding is { } wanted && wanted != found.Encoding)

@@ -8,8 +8,8 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Maintenance;
 
 /// <summary>
-/// Scans the versions of a bucket, resuming after a restart. It applies the lifecycle rules, and encrypts objects that are no longer
-/// public. Ages are measured with <see cref="NetworkClock.Calendar"/>, like object timestamps.
+/// Scans the versions of a bucket, resuming after a restart. It applies the lifecycle rules and the undo period, and encrypts objects that
+/// are no longer public. Ages are measured with <see cref="NetworkClock.Calendar"/>, like object timestamps.
 /// </summary>
 internal sealed class ObjectMaintenance(
     S3Setup setup, CatalogDatabase catalog, ProgressTable saved, ContentStore store, ContentReader reader, NetworkClock clock,

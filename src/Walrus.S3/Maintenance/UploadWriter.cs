@@ -1,14 +1,16 @@
 using Walrus.Grains.Time;
+using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance;
 
 /// <summary>Stores the blobs that clients upload. If the network is full, an upload waits while space is freed for it.</summary>
 internal sealed class UploadWriter(
-    BlobNetwork network, StoreBudget budget, CompactStores compact, RoomMaker room, BlobRewriter rewriter, NetworkClock clock)
-    : BlobWriter(network, budget, compact)
+    BlobNetwork network, StoreBudget budget, CompactStores compact, RoomMaker room, BlobRewriter rewriter, NetworkClock clock,
+    CatalogDatabase catalog) : BlobWriter(network, budget, compact)
 {
     // How long an upload waits for free space. S3 clients usually time out after 60 seconds.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -18,8 +20,13 @@ internal sealed class UploadWriter(
     protected override Task PrepareAsync(Demand demand, CancellationToken cancellationToken) =>
         demand.Plan.Purpose == StorePurpose.Upload ? room.MergeBeforeAsync(demand).WaitAsync(cancellationToken) : Task.CompletedTask;
 
-    protected override Task<string?> AdviseAsync(Shortage shortage, CancellationToken cancellationToken) =>
-        rewriter.ExplainWasteAsync(shortage, cancellationToken);
+    protected override async Task<string?> AdviseAsync(Shortage shortage, CancellationToken cancellationToken)
+    {
+        string? waste = await rewriter.ExplainWasteAsync(shortage, cancellationToken);
+        return await catalog.QueryAsync(BucketTable.FindLargestUndoAsync) is { } bucket
+            ? $"{waste ?? $"S3 needs {shortage}."} {bucket.AdviseOnUndo()}"
+            : waste;
+    }
 
     protected override async Task<Shortage?> ReclaimUntilItFitsAsync(
         Demand demand, Func<Task<bool>> reclaim, CancellationToken cancellationToken)

@@ -42,8 +42,10 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
     public void RequireRoomFor(long bytes)
     {
         if (bytes > 0 && Settings.Quota is { } quota && bytes > quota - Used)
-            throw S3Exception.QuotaExceeded(
-                $"The bucket '{Name}' holds {Used} bytes, and its quota of {quota} leaves no room for {bytes} more.");
+        {
+            string cause = $"The bucket '{Name}' holds {Used} bytes, and its quota of {quota} leaves no room for {bytes} more.";
+            throw S3Exception.QuotaExceeded($"{cause} {this.AdviseOnUndo()}".TrimEnd());
+        }
     }
 
     public static string RequireValidName(string name) => IsValidName(name)

@@ -66,6 +66,11 @@ internal sealed record BucketSettings
 
     public Versioning Versioning { get; init; }
 
+    /// <summary>How long old versions are kept. While this is set, versioning is enabled.</summary>
+    public UndoSetting? Undo { get; init; }
+
+    public RewindLease? Rewind { get; init; }
+
     public bool HasLock { get; init; }
 
     public DefaultRetention? DefaultRetention { get; init; }

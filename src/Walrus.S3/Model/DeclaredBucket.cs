@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Walrus.Client.S3;
 
 namespace Walrus.S3.Model;
 
@@ -13,9 +14,13 @@ internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool Has
 
     private const int MaxPolicyBytes = 20 << 10;
     private const string Label = "DeclaredAtStart", CorsPrefix = "cors=", EncodingPrefix = "encoding=", NotifyPrefix = "notify=";
+    private const string UndoPrefix = "undo=";
 
     /// <summary>The declared encoding. If it is null, a new bucket gets the server's default and an existing one keeps its own.</summary>
     public BucketEncoding? Encoding { get; init; }
+
+    /// <summary>The declared undo period, which is zero for none. Null has the same meaning as for the encoding.</summary>
+    public TimeSpan? Undo { get; init; }
 
     /// <summary>The names of the webhooks that receive all of the bucket's events.</summary>
     public string[] Webhooks { get; init; } = [];
@@ -57,11 +62,14 @@ internal sealed record DeclaredBucket(string Name, bool HasPublicReads, bool Has
         string[] origins = [.. ValuesOf(CorsPrefix).Select(TryParseOrigin).OfType<string>()];
         BucketEncoding? encoding = BucketEncodingNames.TryParse(ValuesOf(EncodingPrefix).FirstOrDefault());
         string[] webhooks = [.. ValuesOf(NotifyPrefix).Where(Webhook.IsValidName)];
-        if (!Bucket.IsValidName(words[0]) || origins.Length + webhooks.Length + (encoding is null ? 0 : 1) != others.Length)
+        TimeSpan? undo = UndoPeriod.TryParse(ValuesOf(UndoPrefix).FirstOrDefault());
+        int understood = origins.Length + webhooks.Length + (encoding is null ? 0 : 1) + (undo is null ? 0 : 1);
+        if (!Bucket.IsValidName(words[0]) || understood != others.Length)
             return null;
         return new(words[0], words.Skip(1).Contains("public"), words.Skip(1).Contains("versioning"), origins)
         {
             Encoding = encoding,
+            Undo = undo,
             Webhooks = [.. webhooks.Distinct()],
         };
 

@@ -49,12 +49,15 @@ internal sealed class Lifecycle(BucketSettings settings, TimeSpan day)
     }
 
     /// <summary>
-    /// Whether a rule deletes this version. A current delete marker is deleted only if it is also the key's only version.
+    /// Whether a rule deletes this version. A current delete marker is deleted only if it is also the key's only version. In a
+    /// bucket with undo, that setting alone decides about old versions and markers.
     /// </summary>
     /// <param name="newerNoncurrent">The number of versions between this version and the latest.</param>
     /// <param name="now">The calendar's time.</param>
     public bool IsDue(ObjectSummary version, long newerNoncurrent, DateTimeOffset now) => version switch
     {
+        _ when settings.IsRewinding(now) => false,
+        { Superseded: not null } or { IsMarker: true } when settings.Undo is not null => settings.HasOutlivedUndo(version, now),
         { Superseded: { } since } => _rules.Any(rule =>
             After(since, rule.NoncurrentDays) <= now && newerNoncurrent >= (rule.NewerNoncurrentVersions ?? 0)
                 && rule.Filter.Matches(version)),

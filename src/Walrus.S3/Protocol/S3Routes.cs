@@ -18,7 +18,7 @@ internal sealed class S3Routes(
     BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
     DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
     ManagementEndpoints management, StatusEndpoint status, LockEndpoints locks, WebsiteEndpoint website,
-    NotificationEndpoints notifications, KeyEndpoints keys, RequestBudget budget)
+    NotificationEndpoints notifications, KeyEndpoints keys, UndoEndpoints undo, RequestBudget budget)
 {
     public S3Operation Find(S3Request request)
     {
@@ -119,6 +119,10 @@ internal sealed class S3Routes(
         ("PUT", ["quotas", string bucket]) => Route("SetQuota", S3Action.Administer, request => management.SetQuotaAsync(request, bucket)),
         ("PUT", ["encodings", string bucket]) =>
             Route("SetEncoding", S3Action.Administer, request => buckets.SetEncodingAsync(request, bucket)),
+        ("PUT", ["undo", string bucket]) => Route("SetUndo", S3Action.Administer, request => undo.SetPeriodAsync(request, bucket)),
+        ("POST", ["rewinds", string bucket]) => Route("Rewind", S3Action.Administer, request => undo.BeginRewindAsync(request, bucket)),
+        ("POST", ["rewinds", string bucket, "count"]) => Route("Rewind", S3Action.Administer, request => undo.CountAsync(request, bucket)),
+        ("POST", ["rewinds", string bucket, "apply"]) => Route("Rewind", S3Action.Administer, request => undo.ApplyAsync(request, bucket)),
         ("POST", ["snapshot"]) => Route("Snapshot", S3Action.Administer, management.TakeSnapshotAsync),
         ("POST", ["holds"]) => Route("CreateHold", S3Action.Administer, management.CreateHoldAsync),
         ("DELETE", ["holds", string id]) => Route("ReleaseHold", S3Action.Administer, request => management.ReleaseHoldAsync(request, id)),

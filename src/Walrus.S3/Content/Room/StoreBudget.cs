@@ -152,6 +152,10 @@ internal sealed class StoreBudget(
         return new Demand(sizes.EncodedTotal(length, blobBytes, plan.Encoding), onDisks, plan);
     }
 
+    /// <summary>Returns the space that the next snapshot needs if it has to save this many more bytes of catalog rows.</summary>
+    public Demand DemandOfSnapshotWith(long rowBytes) => DemandOfFiles(
+        _backlog.UnsavedEntries * _bytesPerEntry + _backlog.Usage.PendingBytes + rowBytes, new StorePlan(StorePurpose.Snapshot));
+
     public bool Fits(Demand demand) => FindShortage(demand) is null;
 
     /// <summary>

@@ -14,7 +14,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Lists, creates, converts and deletes buckets.</summary>
-internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, CompactStores compact, SharingCheck sharing)
+internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, CompactStores compact, SharingCheck sharing, UpgradeGate gate)
 {
     private const string ArnHeader = "x-amz-bucket-arn";
 
@@ -48,6 +48,10 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         Bucket bucket = ReadBucket(request).CreatedAs(ReadEncoding(request) ?? setup.Settings.Encoding);
         ObjectHeaders.RefuseMissingFeatures(request);
         RequestAccess.RefuseDeniedSettings(request, bucket);
+        TimeSpan undo = ReadUndo(request) ?? (bucket.IsPublic ? TimeSpan.Zero : setup.Settings.Undo);
+        bucket = bucket with { Settings = bucket.Settings.WithUndo(undo, request.Now) };
+        if (request.Found.Bucket is null && undo > TimeSpan.Zero)
+            gate.RequireUndo();
         if (request.Found.Bucket is null && bucket.Encoding == BucketEncoding.Compact)
             await compact.RequireSupportAsync(request.Aborted);
         if ((request.Found.Bucket ?? await catalog.WriteAsync(db => TryInsertAsync(db, bucket), request.Aborted)) is { } existing)
@@ -110,6 +114,14 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
     private static BucketEncoding? ReadEncoding(S3Request request) =>
         request.Header(S3Extensions.EncodingHeader) is { } name ? BucketEncodingNames.Parse(S3Extensions.EncodingHeader, name) : null;
 
+    /// <summary>Only the root key may choose the period, because a stolen key could otherwise evade the server's default.</summary>
+    private static TimeSpan? ReadUndo(S3Request request) => request.Header(UndoPeriod.Header) switch
+    {
+        null => null,
+        _ when !request.Caller.Key!.IsRoot => throw S3Exception.AccessDenied("Only the root key may set a bucket's undo."),
+        string text => UndoRules.ParsePeriod(UndoPeriod.Header, text),
+    };
+
     private static Tag[]? ReadTags(S3Request request)
     {
         XElement? settings = request.Document.Length > 0 ? Parse(request.Document, "CreateBucketConfiguration") : null;
@@ -140,7 +152,8 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         bool opens = asks.IsOpen && !has.IsOpen;
         bool reconfigures = (asks.HasLock && !has.HasLock) || (asks.Ownership ?? has.Ownership) != has.Ownership
             || asks.Acl?.SequenceEqual(has.Acl ?? []) == false || asks.Tags?.SequenceEqual(has.Tags ?? []) == false
-            || (ReadEncoding(request) ?? existing.Encoding) != existing.Encoding;
+            || (ReadEncoding(request) ?? existing.Encoding) != existing.Encoding
+            || (ReadUndo(request) ?? has.GetUndoPeriod()) != has.GetUndoPeriod();
         if ((opens || reconfigures) && request.Found.Bucket is not null && !request.Permit.Allows(S3Action.PutBucketAcl))
             throw S3Exception.AccessDenied($"The key {request.Caller.Key!.AccessKey} may not reconfigure the bucket '{existing.Name}'.");
 

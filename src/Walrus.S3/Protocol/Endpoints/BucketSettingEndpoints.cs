@@ -308,9 +308,16 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
             null => throw new S3Exception(400, "IllegalVersioningConfigurationException", "The document has no Status."),
             _ => throw S3Exception.MalformedXml("The Status must be Enabled or Suspended."),
         };
-        return bucket => state != Versioning.Enabled && bucket.Settings.HasLock
-            ? throw new S3Exception(409, "InvalidBucketState", "A bucket with an object lock cannot suspend versioning.")
-            : bucket.Settings with { Versioning = state };
+        return bucket => bucket.Settings switch
+        {
+            var settings when state == Versioning.Enabled => settings with { Versioning = state },
+            { HasLock: true } =>
+                throw new S3Exception(409, "InvalidBucketState", "A bucket with an object lock cannot suspend versioning."),
+            { Undo: not null } when request.Caller.Key is not { IsRoot: true } => throw bucket.RefuseForUndo("suspend versioning"),
+
+            // Overwritten objects are no longer kept, so the bucket can no longer promise undo.
+            var settings => settings with { Versioning = state, Undo = null },
+        };
     }
 
     private static BucketSettings EnableLock(BucketSettings settings, DefaultRetention? retention) =>

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
+using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
@@ -15,7 +16,7 @@ internal interface IEmergencySpace
 }
 
 /// <summary>Deletes keys and versions, one at a time or in bulk.</summary>
-internal sealed class DeleteEndpoints(CatalogDatabase catalog, IEmergencySpace? emergencySpace = null)
+internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock clock, IEmergencySpace? emergencySpace = null)
 {
     public async Task DeleteAsync(S3Request request)
     {
@@ -49,7 +50,7 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, IEmergencySpace? 
     }
 
     /// <summary>Deletes one entry. A rejected entry changes nothing, so it does not affect the others.</summary>
-    private static async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry)
+    private async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry)
     {
         try
         {
@@ -70,19 +71,23 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, IEmergencySpace? 
         Field("Code", refusal.Code), Field("Message", refusal.Message));
 
     /// <summary>Returns the delete marker that was created or removed, if any.</summary>
-    private static async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, Deletion entry)
+    private async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, Deletion entry)
     {
+        // A marker gets the time of its commit. With the request's time, a slow body would shorten the life of the version that it hides.
+        DateTimeOffset now = clock.Calendar.GetUtcNow();
         KeyState state = await db.FindKeyAsync(request.Bucket, entry.Key);
         StoredObject? target = entry.Version is null ? state.Current : await db.FindVersionAsync(state.Bucket, entry.Key, entry.Version);
         entry.Permit!.RequireUnchanged(target?.LiveAttributes);
         if (entry.ETag is { } etag && !Conditions.Matches(etag, (target ?? throw S3Exception.NoSuchKey(entry.Key)).Summary.ETag))
             throw S3Exception.PreconditionFailed("If-Match");
         if (entry.Version is null)
-            return await db.DeleteKeyAsync(state, request.Now, request.EventOrigin);
+            return await db.DeleteKeyAsync(state, now, request.EventOrigin);
         if (target is null)
             return null;
 
-        await db.DeleteVersionAsync(state.Bucket, target, request.Now, entry.Permit.BypassesGovernance);
+        if (request.Caller.Key is not { IsRoot: true })
+            state.Bucket.RequireUnprotected(target.Summary, now);
+        await db.DeleteVersionAsync(state.Bucket, target, now, entry.Permit.BypassesGovernance);
         bool mayReveal = target.Summary.Superseded is null && state.Bucket.Settings.Versioning != Versioning.Off;
         StoredObject? revealed = mayReveal ? (await db.FindKeyAsync(state.Bucket, entry.Key)).Current : null;
         db.Events.AddDeletion(state.Bucket, target.Summary, request.EventOrigin, revealed);

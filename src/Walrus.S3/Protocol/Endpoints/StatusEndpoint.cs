@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Grains.Health;
+using Walrus.Grains.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -16,7 +17,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>Serves <c>GET /_walrus/status</c>: what the caller's buckets hold, what they cost, and how much more fits.</summary>
 internal sealed class StatusEndpoint(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, CompactStores compact, SpaceMeter meter,
-    WebhookMonitor webhooks, MovePause pause, StoreBudget budget)
+    WebhookMonitor webhooks, MovePause pause, StoreBudget budget, NetworkClock clock)
 {
     public async Task GetAsync(S3Request request)
     {
@@ -58,6 +59,7 @@ internal sealed class StatusEndpoint(
             (await SnapshotState.ReadAsync(db)).Taken, [.. buckets], isRoot ? [.. await db.ListActiveHoldsAsync()] : null)
         {
             DefaultEncoding = setup.Settings.Encoding.ToName(),
+            DefaultUndoSeconds = (long)setup.Settings.Undo.TotalSeconds,
             Fallback = compact.FallbackCause,
             FreeBytes = Math.Max(unsold, 0),
             ReusableBytes = Math.Max(spare + Math.Min(unsold, 0), 0),
@@ -92,6 +94,9 @@ internal sealed class StatusEndpoint(
         {
             Encoding = bucket.Encoding.ToName(),
             Size = new S3SizeBody(objects, bytes, versions, versionBytes),
+            Undo = bucket.Settings.FindReach(clock.Calendar.GetUtcNow()) is { } reach
+                ? new S3UndoBody((long)bucket.Settings.GetUndoPeriod().TotalSeconds, reach)
+                : null,
             OpenUploads = uploads,
             UploadBytes = uploadBytes,
             Space = space is null ? null : new S3SpaceBody(

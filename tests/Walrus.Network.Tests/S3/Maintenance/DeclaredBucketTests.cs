@@ -66,6 +66,7 @@ public sealed class DeclaredBucketTests(Networks networks)
     [InlineData("photos+cors=app.example")]
     [InlineData("photos+cors=https://app.example/page")]
     [InlineData("photos+cors=https://*.*.example")]
+    [InlineData("photos+undo=7")]
     [InlineData("photos,photos+public")]
     public void An_invalid_bucket_declaration_is_rejected(string text) => Assert.Null(DeclaredBucket.TryParseList(text));
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Walrus.Grains.Placement;
+using Walrus.Ledger.Releases;
 using Walrus.S3.Catalog;
 using Walrus.Testing;
 
@@ -30,6 +31,10 @@ public sealed class UpgradeGateTests(Networks networks)
         await second.WriteAsync(static db => db.Execute("DELETE FROM change"), default);
         Assert.Equal(CatalogSchema.Version, await SaveAsync(second));
         Assert.Equal(0, first.Failures + second.Failures);
+
+        Assert.Equal("UpgradeIncomplete", Assert.Throws<S3Exception>(gate.RequireUndo).Code);
+        peers.Release = $"{Release.Current}";
+        gate.RequireUndo();
 
         CatalogDatabase Open() => ActivatorUtilities.CreateInstance<CatalogDatabase>(services, engine, gate);
     }

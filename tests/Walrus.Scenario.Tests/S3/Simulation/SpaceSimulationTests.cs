@@ -15,6 +15,10 @@ public sealed class SpaceSimulationTests
     [InlineData(2182)]
     public async Task Deleting_makes_room_and_restores_keep_their_promises(int seed) =>
         TestContext.Current.TestOutputHelper!.WriteLine(await SpaceSimulation.RunAsync(seed));
+
+    [Fact]
+    public async Task Rewinds_match_the_model_and_undo_each_other() =>
+        TestContext.Current.TestOutputHelper!.WriteLine(await RewindSimulation.RunAsync(seed: 1));
 }
 
 /// <summary>
@@ -57,5 +61,9 @@ public sealed class SpaceSimulationCampaign(PostgresServer postgres)
     }
 
     private async Task<string> RunAsync(int seed, bool onPostgres) =>
-        await SpaceSimulation.RunAsync(seed, onPostgres ? await postgres.CreateDatabaseAsync($"space_{Guid.NewGuid():N}") : null);
+        $"{await SpaceSimulation.RunAsync(seed, await CreateDatabaseAsync(onPostgres))}\n"
+        + await RewindSimulation.RunAsync(seed, await CreateDatabaseAsync(onPostgres));
+
+    private async Task<string?> CreateDatabaseAsync(bool onPostgres) =>
+        onPostgres ? await postgres.CreateDatabaseAsync($"space_{Guid.NewGuid():N}") : null;
 }

@@ -1,0 +1,62 @@
+using System.Globalization;
+using Walrus.Client.S3;
+using Walrus.Client.Text;
+
+namespace Walrus.Cli.S3;
+
+/// <summary>Reads and prints the times of <c>walrus s3 rewind</c>.</summary>
+internal static class RewindTime
+{
+    public const string Expected = "an age such as 2h, or a time such as \"2027-01-04 09:00\" or 2027-01-04T08:00:00Z";
+
+    // Only the year may come first, because 01/04 is a different day in different countries.
+    private static readonly string[] Clocks =
+        ["yyyy-MM-dd HH:mm", "yyyy-MM-dd'T'HH:mm", "yyyy-MM-dd HH:mm:ss.FFFFFFF", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF"];
+
+    private static readonly string[] WithoutZone = ["yyyy-MM-dd", .. Clocks];
+
+    private static readonly string[] WithZone =
+        [.. from clock in Clocks from zone in new[] { "'Z'", " 'UTC'", "zzz", " zzz" } select clock + zone];
+
+    public static bool IsValid(string text) => Quantity.TryParseDuration(text, out _) || ParseZoned(text) is not null
+        || ParseLocal(text) is not null;
+
+    /// <summary>Reads a valid value of <c>--to</c>, and says in words how it was read.</summary>
+    /// <exception cref="CommandFailedException">A change of the clocks skips or repeats the local time.</exception>
+    public static (S3RewindOrder Order, string Reading) Read(string text, TimeZoneInfo zone)
+    {
+        if (Quantity.TryParseDuration(text, out TimeSpan age))
+            return (new S3RewindOrder(Ago: age), $"{HumanText.Duration(age)} ago");
+        if (ParseZoned(text) is { } zoned)
+            return (new S3RewindOrder(To: zoned), Describe(zoned));
+
+        DateTime local = ParseLocal(text)!.Value;
+        if (zone.IsInvalidTime(local) || zone.IsAmbiguousTime(local))
+        {
+            throw new CommandFailedException(
+                $"'{text}' {(zone.IsInvalidTime(local) ? "did not occur" : "occurred twice")} in {zone.Id}, because the clocks changed.",
+                $"Add the offset from UTC, as in \"{Describe(new DateTimeOffset(local, zone.BaseUtcOffset))}\".");
+        }
+
+        DateTimeOffset time = new(local, zone.GetUtcOffset(local));
+        return (new S3RewindOrder(To: time), $"{Describe(time)}, local time");
+    }
+
+    /// <summary>Formats a time exactly, as one word that <c>--to</c> reads in any time zone.</summary>
+    public static string Format(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
+
+    private static string Describe(DateTimeOffset time) => time.ToString("yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
+
+    private static DateTimeOffset? ParseZoned(string text) =>
+        DateTimeOffset.TryParseExact(text, WithZone, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+            ? time
+            : null;
+
+    // The first and the last year are left out, because an offset could move them out of range.
+    private static DateTime? ParseLocal(string text) =>
+        DateTime.TryParseExact(text, WithoutZone, CultureInfo.InvariantCulture, DateTimeStyles.None, out DateTime time)
+        && time.Year is > 1 and < 9999
+            ? time
+            : null;
+}

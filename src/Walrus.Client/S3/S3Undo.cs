@@ -1,0 +1,74 @@
+using System.Text.Json.Serialization;
+using Walrus.Client.Text;
+
+namespace Walrus.Client.S3;
+
+/// <summary>Parses the time for which a bucket keeps its old versions. Zero means that undo is off.</summary>
+internal static class UndoPeriod
+{
+    /// <summary>The header that sets the period of a new bucket.</summary>
+    public const string Header = "x-walrus-undo";
+
+    public const string Off = "off", Expected = "a duration from 1s to 10y, such as 7d, or off";
+
+    public static readonly TimeSpan Max = TimeSpan.FromDays(3652.5);
+
+    public static bool IsValid(TimeSpan period) => period >= TimeSpan.FromSeconds(1) && period <= Max;
+
+    public static TimeSpan? TryParse(string? text) => text switch
+    {
+        null => null,
+        Off => TimeSpan.Zero,
+        _ => Quantity.TryParseDuration(text, out TimeSpan period) && IsValid(period) ? period : null,
+    };
+
+    public static string Format(TimeSpan period) => period == TimeSpan.Zero ? Off : $"{(long)period.TotalSeconds}s";
+}
+
+/// <summary>The undo setting of a bucket. <c>Reach</c> is the earliest time to which the bucket can be rewound.</summary>
+internal sealed record S3UndoBody(long Seconds, DateTimeOffset Reach)
+{
+    /// <summary>Formats the reach. It is rounded up to the minute, so that a rewind to the time shown is not refused.</summary>
+    public string DescribeReach() => HumanText.Time(Reach.AddTicks(TimeSpan.TicksPerMinute - 1));
+}
+
+/// <summary>The body of <c>POST /_walrus/rewinds/BUCKET</c>. The moment is either a time, or an age on the server's clock.</summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+internal sealed record S3RewindOrder(string Prefix = "", DateTimeOffset? To = null, TimeSpan? Ago = null);
+
+/// <summary>
+/// The state of a rewind. The server keeps none, so the client sends this back to <c>POST /_walrus/rewinds/BUCKET/count</c> or
+/// <c>apply</c> until <c>IsComplete</c>, and any gateway can take the next step.
+/// </summary>
+/// <param name="BucketId">Tells the bucket from a later one with the same name.</param>
+/// <param name="To">The moment whose objects come back.</param>
+/// <param name="Began">The time at which the rewind was planned. A rewind to this time undoes it.</param>
+/// <param name="LastId">The catalog's last row id at that time. Keys with a later version are skipped.</param>
+/// <param name="HasUndo">Whether the bucket's versions are known to reach back to the moment.</param>
+/// <param name="Lock">The bucket's default retention in words, or null if the new versions get no lock.</param>
+internal sealed record S3RewindBody(
+    long BucketId, string Prefix, DateTimeOffset To, DateTimeOffset Began, long LastId, bool HasUndo, string? Lock = null)
+{
+    /// <summary>The last key that was visited, or null before the first step.</summary>
+    public string? After { get; init; }
+
+    public bool IsComplete { get; init; }
+
+    /// <summary>The number of visited keys, including those that need no change.</summary>
+    public long Keys { get; init; }
+
+    public long BroughtBack { get; init; }
+
+    public long Replaced { get; init; }
+
+    public long Hidden { get; init; }
+
+    /// <summary>The number of keys that were written after the rewind began.</summary>
+    public long Skipped { get; init; }
+
+    /// <summary>An estimate of the bytes that the changes add to the next snapshot.</summary>
+    public long RowBytes { get; init; }
+
+    [JsonIgnore]
+    public long Changes => BroughtBack + Replaced + Hidden;
+}

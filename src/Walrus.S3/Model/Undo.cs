@@ -1,0 +1,78 @@
+using Walrus.Client.S3;
+using Walrus.Client.Text;
+
+namespace Walrus.S3.Model;
+
+/// <summary>A bucket's promise to keep every version for a period after it was superseded.</summary>
+/// <param name="Since">The time from which the bucket's history is complete.</param>
+internal sealed record UndoSetting(TimeSpan Period, DateTimeOffset Since)
+{
+    /// <summary>The earliest time whose versions all still exist.</summary>
+    public DateTimeOffset ReachAt(DateTimeOffset now) => now - Period > Since ? now - Period : Since;
+}
+
+/// <summary>
+/// A rewind that is under way. No version expires meanwhile, so that its moment stays within reach. It is left behind by a rewind that was
+/// interrupted, and then ends at <c>Until</c>.
+/// </summary>
+internal sealed record RewindLease(DateTimeOffset To, DateTimeOffset Until);
+
+/// <summary>The rules of a bucket's undo setting. See docs/run/undo.md.</summary>
+internal static class UndoRules
+{
+    public static TimeSpan ParsePeriod(string name, string? text) =>
+        UndoPeriod.TryParse(text) ?? throw S3Exception.InvalidValue(name, text, UndoPeriod.Expected);
+
+    public static TimeSpan GetUndoPeriod(this BucketSettings settings) => settings.Undo?.Period ?? TimeSpan.Zero;
+
+    /// <summary>Sets the period, or turns undo off if it is zero. A longer period cannot reach versions that are already gone.</summary>
+    public static BucketSettings WithUndo(this BucketSettings settings, TimeSpan period, DateTimeOffset now)
+    {
+        if (period == settings.GetUndoPeriod())
+            return settings;
+        if (period == TimeSpan.Zero)
+            return settings with { Undo = null, Rewind = null };
+
+        DateTimeOffset since = settings.Undo is not { } old ? DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds())
+            : period > old.Period ? old.ReachAt(now)
+            : old.Since;
+        return settings with { Undo = new UndoSetting(period, since), Versioning = Versioning.Enabled, Rewind = null };
+    }
+
+    public static bool IsRewinding(this BucketSettings settings, DateTimeOffset now) => settings.Rewind?.Until > now;
+
+    /// <summary>Returns the earliest time to which the bucket can be rewound, or null if it has no undo.</summary>
+    public static DateTimeOffset? FindReach(this BucketSettings settings, DateTimeOffset now)
+    {
+        DateTimeOffset? reach = settings.Undo?.ReachAt(now);
+        return settings.IsRewinding(now) && settings.Rewind!.To < reach ? settings.Rewind.To : reach;
+    }
+
+    /// <summary>
+    /// Whether a version or a delete marker has been kept for the whole period. Versions that are older than the setting get a whole
+    /// period too, so that turning undo on removes nothing at once.
+    /// </summary>
+    public static bool HasOutlivedUndo(this BucketSettings settings, ObjectSummary version, DateTimeOffset now)
+    {
+        DateTimeOffset? ended = version.Superseded ?? (version.IsMarker ? version.Modified : null);
+        return settings.Undo is { } undo && !settings.IsRewinding(now) && ended <= now - undo.Period && undo.Since <= now - undo.Period;
+    }
+
+    /// <summary>Throws if only the root key may delete this version. Deleting a key's latest marker would change its history too.</summary>
+    public static void RequireUnprotected(this Bucket bucket, ObjectSummary version, DateTimeOffset now)
+    {
+        if (bucket.Settings.Undo is not null && (version.Superseded is null || !bucket.Settings.HasOutlivedUndo(version, now)))
+            throw bucket.RefuseForUndo("delete a version early");
+    }
+
+    public static S3Exception RefuseForUndo(this Bucket bucket, string action) => S3Exception.AccessDenied(
+        $"The bucket '{bucket.Name}' keeps old versions for {DescribePeriod(bucket)}, so only the root key may {action}.");
+
+    /// <summary>Tells a user whose upload does not fit how to free the space of old versions. Null if the bucket has no undo.</summary>
+    public static string? AdviseOnUndo(this Bucket bucket) => bucket.Settings.Undo is null
+        ? null
+        : $"Deleted and overwritten objects of '{bucket.Name}' keep their space for {DescribePeriod(bucket)}. The root key frees it by "
+        + $"deleting old versions, or with a shorter period: 'walrus s3 bucket set {bucket.Name} --undo DURATION'.";
+
+    private static string DescribePeriod(Bucket bucket) => HumanText.Duration(bucket.Settings.GetUndoPeriod());
+}
