@@ -39,6 +39,7 @@ internal static class S3Services
         services.AddSingleton<MovePause>().AddSingleton<MoveWriter>().AddSingleton<BlobWriter, UploadWriter>();
         services.AddSingleton<ExtentMover>().AddSingleton<BucketConverter>().AddSingleton<SharingCheck>().AddSingleton<BlobMerger>();
         services.AddSingleton<FilePacker>().AddSingleton<BlobRewriter>().AddSingleton<RoomMaker>().AddSingleton<HoldRecovery>();
+        services.AddSingleton<FallbackUnpacker>();
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<CatalogFence>().AddSingleton<SnapshotRetention>().AddSingleton<SnapshotRestore>();
         services.AddSingleton<ErasedSnapshots>();

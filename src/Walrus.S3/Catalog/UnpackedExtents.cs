@@ -22,11 +22,40 @@ internal static class UnpackedExtents
         CREATE INDEX unpacked_by_blob ON unpacked (object_id)
         """;
 
-    /// <summary>Returns a blob whose files a restore has copied into the database, or null if none is left to check.</summary>
-    public static async Task<ObjectId?> FindFormerBlobAsync(this SqlSession db, ISqlEngine engine) =>
-        await db.NumberAsync(engine.CountTables, "unpacked") == 0
-            ? null
-            : await db.FindAsync("SELECT object_id FROM unpacked LIMIT 1", static row => (ObjectId?)row.GetObjectId(0));
+    /// <summary>Returns the next blob whose files a restore has copied into the database, or null if none is left to check.</summary>
+    public static async Task<ObjectId?> FindFormerBlobAsync(this SqlSession db, ISqlEngine engine, ObjectId? after) =>
+        await db.NumberAsync(engine.CountTables, "unpacked") == 0 ? null : await db.FindAsync(
+            "SELECT object_id FROM unpacked WHERE object_id > $1 ORDER BY object_id LIMIT 1", static row => (ObjectId?)row.GetObjectId(0),
+            after is { } known ? known : Array.Empty<byte>());
+
+    /// <summary>
+    /// Finds a full blob of a compact bucket that was stored after an archive was restored, if no snapshot has been taken since. No
+    /// snapshot refers to such a blob. Returns 0 if there is none.
+    /// </summary>
+    public static async Task<long> FindUnsavedFallbackAsync(this SqlSession db, ISqlEngine engine) =>
+        !(await SnapshotState.ReadAsync(db)).IsRestored || await db.NumberAsync(engine.CountTables, "unpacked") == 0
+            ? 0
+            : await db.NumberAsync(
+                $"""
+                SELECT id FROM blob l WHERE id > (SELECT snapshot_last_id FROM state)
+                    AND live > 0 AND state = {(int)BlobState.Kept} AND locked_epoch IS NULL AND compact = 0 AND NOT {HoldTable.IsHeld("l")}
+                    AND bucket IN (
+                        SELECT bucket FROM bucket_setting WHERE {BucketEncodings.IsCompact} AND NOT {BucketEncodings.IsChanging})
+                ORDER BY id LIMIT 1
+                """);
+
+    /// <summary>Puts the bytes of a blob's files into the database, and lets the blob be deleted without waiting for a snapshot.</summary>
+    public static async Task TakeBackAsync(this SqlSession db, long blob, IEnumerable<(Extent File, byte[]? Bytes)> files)
+    {
+        const string Unpack = """
+            UPDATE extent SET data = $2, blob = NULL, first_column = NULL, end_column = NULL WHERE id = $1 AND blob = $3 RETURNING length
+            """;
+        foreach ((Extent file, byte[]? bytes) in files.Where(static copy => copy.Bytes is not null))
+            db.ReleaseBlob(blob, await db.NumberAsync(Unpack, file.Id, bytes, blob));
+        db.Execute(
+            $"UPDATE blob SET state = {(int)BlobState.Deleting}, touched = 0 WHERE id = $1 AND live = 0 AND state = {(int)BlobState.Kept}",
+            blob);
+    }
 
     /// <summary>
     /// Lists the restored files that came from the given blob and have not been packed again. Each result gives the file's former location

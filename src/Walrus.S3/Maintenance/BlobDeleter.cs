@@ -57,9 +57,8 @@ internal sealed class BlobDeleter(
     private async Task<int> DeleteAsync(Func<SqlSession, Task<List<long>>> find, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _deleting.AcquireAsync(1, cancellationToken);
-        if (await catalog.QueryAsync(find) is [])
+        if (await catalog.QueryAsync(find) is [] || !await reuse.TrySettleAsync(cancellationToken))
             return 0;
-        await reuse.RunAsync(cancellationToken);
         await holds.RecoverAsync(cancellationToken);
         await account.CatchUpAsync(cancellationToken);
         SnapshotLink? newest = await snapshots.FindNewestAsync(cancellationToken);

@@ -77,6 +77,10 @@ internal sealed class StoreBudget(
     /// </summary>
     public bool HasManyWaitingFiles => RoomForWaitingFiles > Reserve / 2;
 
+    /// <summary>Whether all small files in the database fit into blobs of their buckets' encodings, without using the reserve.</summary>
+    public bool CanPackAndKeepReserve =>
+        Fits(new Demand(_backlog.PackingBytes + Reserve, _backlog.PackingBytes, new StorePlan(StorePurpose.Packing)));
+
     public bool CanSave => account.HasSpaceFor(RoomForNextSnapshot);
 
     /// <summary>

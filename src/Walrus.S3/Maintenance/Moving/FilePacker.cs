@@ -7,7 +7,8 @@ namespace Walrus.S3.Maintenance.Moving;
 /// <summary>
 /// Moves small files from the database to the network. Each method packs one limited batch, and returns the number of files packed.
 /// </summary>
-internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, BlobReuse reuse)
+internal sealed class FilePacker(
+    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, BlobReuse reuse, FallbackUnpacker unpacker)
 {
     private const int QuiltsPerBatch = 10;
 
@@ -16,7 +17,8 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
     /// <summary>Packs a bucket's files. A partially filled quilt is stored only if its files have waited too long.</summary>
     public async Task<int> PackAsync(long bucket, CancellationToken cancellationToken)
     {
-        await reuse.RunAsync(cancellationToken);
+        if (!await reuse.MayPackAsync(cancellationToken))
+            return 0;
         (List<ExtentSummary> files, DateTimeOffset now) = await catalog.ReadAsync(
             async db => (await ListAsync(db, bucket, createdBy: db.Now - BlobMaintenance.SettlingTime), db.Now));
         bool isOverdue = files is [var oldest, ..] && now - oldest.Created >= MaxWaitForFullQuilt;
@@ -30,15 +32,19 @@ internal sealed class FilePacker(CatalogDatabase catalog, StoreBudget budget, Bl
     /// </summary>
     public async Task<int> PackBeforeSnapshotAsync(CancellationToken cancellationToken)
     {
-        await reuse.RunAsync(cancellationToken);
+        if (!await reuse.MayPackAsync(cancellationToken))
+            return 0;
         await budget.MeasureAsync();
+        if (await unpacker.UnpackIfStuckAsync(cancellationToken) is > 0 and var unpacked)
+            return unpacked;
         return budget.MustPack ? await PackNowAsync(cancellationToken) : 0;
     }
 
     /// <summary>Packs as many of the database's small files as fit in one blob. They may be of any age and from any bucket.</summary>
     public async Task<int> PackNowAsync(CancellationToken cancellationToken)
     {
-        await reuse.RunAsync(cancellationToken);
+        if (!await reuse.MayPackAsync(cancellationToken))
+            return 0;
         Dictionary<long, BucketUsage> usage = await catalog.QueryAsync(UsageTable.MeasureUsageAsync);
         foreach (long bucket in usage.Keys.Where(bucket => usage[bucket].PendingFiles > 0))
         {
