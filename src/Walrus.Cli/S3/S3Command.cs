@@ -75,12 +75,18 @@ internal static class S3Command
 
     private static Command ReleaseHold(CommandConsole console)
     {
-        Argument<string> id = new("ID") { Description = "The hold, as `walrus s3 status` shows it." };
+        Argument<string> id = new("ID") { Description = "The hold, as `walrus s3 status` shows it: a number, or replaced." };
         return new Command("release", "Ends a hold now. Its archive then loses the files whose quilts are compacted.") { id }
             .Calls(console, async (s3, parsed, cancellationToken) =>
             {
+                if (parsed.GetValue(id) == S3HoldBody.Replaced)
+                {
+                    await s3.ReleaseReplacedAsync(cancellationToken);
+                    return new FieldReport().Add("released", S3HoldBody.Replaced);
+                }
+
                 if (!long.TryParse(parsed.GetValue(id), NumberStyles.None, CultureInfo.InvariantCulture, out long number))
-                    throw new S3ClientException("NoSuchHold", "The id of a hold is a number.");
+                    throw new S3ClientException("NoSuchHold", "The id of a hold is a number, or replaced.");
                 await s3.ReleaseHoldAsync(number, cancellationToken);
                 return new FieldReport().Add("released", number);
             });

@@ -48,6 +48,8 @@ internal static class StatusReports
             text.Add($"hold {hold.Id}", $"{hold.Name}, until {HumanText.Time(hold.Ends)}: {space}");
         }
 
+        if (status.ReplacedUntil is { } until)
+            text.Add($"hold {S3HoldBody.Replaced}", $"the database that a restore has moved aside, until {HumanText.Time(until)}");
         foreach (S3WebhookBody webhook in status.Webhooks ?? [])
             text.Add($"webhook {webhook.Name}", webhook.DescribeBacklog() + DescribeGaps(webhook) + DescribeError(webhook));
         return new Report(text.WriteText, json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));

@@ -85,11 +85,9 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return ReadJson(body, S3Json.Default.S3HoldBody, static hold => hold.Id > 0);
     }
 
-    public async Task ReleaseHoldAsync(long id, CancellationToken cancellationToken)
-    {
-        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Delete, $"/_walrus/holds/{id}");
-        RequireEmpty(await SendAsync(request, PageTimeout, cancellationToken));
-    }
+    public Task ReleaseHoldAsync(long id, CancellationToken cancellationToken) => ReleaseAsync($"{id}", cancellationToken);
+
+    public Task ReleaseReplacedAsync(CancellationToken cancellationToken) => ReleaseAsync(S3HoldBody.Replaced, cancellationToken);
 
     public Task<S3EventCountBody> RetryEventsAsync(string webhook, CancellationToken cancellationToken) =>
         ChangeEventsAsync($"/_walrus/webhooks/{webhook}/retry", [], cancellationToken);
@@ -347,6 +345,12 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             const string TooOld = "This server is older than release 1.4. Its keys take only a user, one bucket and read-only.";
             throw new S3ClientException("UpgradeIncomplete", TooOld, unknown);
         }
+    }
+
+    private async Task ReleaseAsync(string hold, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Delete, $"/_walrus/holds/{hold}");
+        RequireEmpty(await SendAsync(request, PageTimeout, cancellationToken));
     }
 
     private async Task<S3EventCountBody> ChangeEventsAsync(

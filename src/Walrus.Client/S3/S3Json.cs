@@ -45,6 +45,9 @@ internal sealed record S3StatusBody(
     /// </summary>
     public string? MovesPaused { get; init; }
 
+    /// <summary>Until when the blobs of a database that a restore has replaced are kept. Only the root key receives it.</summary>
+    public DateTimeOffset? ReplacedUntil { get; init; }
+
     /// <summary>The capacity that the network has not sold.</summary>
     public long? FreeBytes { get; init; }
 
@@ -124,6 +127,9 @@ internal sealed record S3SpaceBody(long FullBytes, long CompactBytes, long Conve
 internal sealed record S3HoldBody(
     long Id, string Name, DateTimeOffset Ends, long Quilts, long Bytes, long RetainedBytes, string? SnapshotFailure = null)
 {
+    /// <summary>The id that releases the blobs of a database that a restore has replaced.</summary>
+    public const string Replaced = "replaced";
+
     public static readonly TimeSpan MaxDuration = TimeSpan.FromDays(3652.5);
 }
 

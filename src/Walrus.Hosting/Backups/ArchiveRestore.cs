@@ -44,10 +44,11 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     {
         Progress.Report($"Restoring S3's names", cancellationToken);
         await using Stream holds = ExistingHolds.Count == 0 ? Stream.Null : await SaveExistingHoldsAsync(catalog);
+        ReplacedBlobs? replaced = hasNames && Existing is not null ? await ListReplacedBlobsAsync(catalog) : null;
         if (hasNames)
             Keep(await catalog.MoveAsideAsync(Aside));
         return await catalog.ImportAsync(
-            DescribeNames(ReadFiles(cancellationToken, BackupArchive.PackedFiles)), holds,
+            DescribeNames(ReadFiles(cancellationToken, BackupArchive.PackedFiles)) with { Replaced = replaced }, holds,
             count => Progress.Report($"Restored {count:N0} rows of S3's names", cancellationToken));
     }
 
@@ -135,6 +136,19 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
 
         file.Position = 0;
         return file;
+    }
+
+    private async Task<ReplacedBlobs?> ListReplacedBlobsAsync(CatalogBackup catalog)
+    {
+        try
+        {
+            return await catalog.ListNeededBlobsAsync(Request.Time.GetUtcNow());
+        }
+        catch (InvalidDataException exception)
+        {
+            Progress.Warn($"The server cannot keep the blobs that only the replaced database needs. {exception.Message}");
+            return null;
+        }
     }
 
     private SavedCatalog DescribeNames(IEnumerable<ExtentCopy> files) =>

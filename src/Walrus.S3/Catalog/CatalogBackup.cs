@@ -77,6 +77,10 @@ internal abstract class CatalogBackup
         return summary;
     });
 
+    /// <summary>Lists the blobs that must stay if this catalog is moved aside now. Returns null if it does not exist.</summary>
+    public Task<ReplacedBlobs?> ListNeededBlobsAsync(DateTimeOffset now) =>
+        UseAsync(engine => ReadAsync(engine, (db, _) => ReplacedBlobs.ReadAsync(db, engine, now)));
+
     /// <summary>Renames the catalog, so that a new one can replace it. Returns the new location.</summary>
     public abstract Task<string> MoveAsideAsync(string suffix);
 
@@ -108,7 +112,10 @@ internal abstract class CatalogBackup
         return new CatalogExport(summary, packed, held);
     }
 
-    private Task<T?> ReadAsync<T>(Func<SqlSession, CatalogSummary, Task<T>> read) where T : class => UseAsync(async engine =>
+    private Task<T?> ReadAsync<T>(Func<SqlSession, CatalogSummary, Task<T>> read) where T : class =>
+        UseAsync(engine => ReadAsync(engine, read));
+
+    private static async Task<T?> ReadAsync<T>(ISqlEngine engine, Func<SqlSession, CatalogSummary, Task<T>> read) where T : class
     {
         if (!engine.MayExist)
             return null;
@@ -130,7 +137,7 @@ internal abstract class CatalogBackup
         if (summary is not null && await db.NumberAsync(engine.CountTables, HoldTable.Holds) > 0)
             summary = summary with { Holds = await db.ListHoldStatesAsync() };
         return summary is null ? null : await read(db, summary);
-    });
+    }
 
     private async Task<T> UseAsync<T>(Func<ISqlEngine, Task<T>> use)
     {

@@ -10,6 +10,9 @@ internal sealed record SavedCatalog(string Owner, DateTimeOffset Taken, Func<Str
     public IEnumerable<PackedExtent> HeldFiles { get; init; } = [];
 
     public bool HasHoldEnded { get; init; }
+
+    /// <summary>The blobs of the catalog that this one replaces, if there is one.</summary>
+    public ReplacedBlobs? Replaced { get; init; }
 }
 
 /// <summary>
@@ -34,6 +37,8 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
 
         // Merge the holds first, so that the next restore still finds them if this one is interrupted.
         await ChangeAsync(db => db.MergeHoldsAsync(otherHolds));
+        if (saved.Replaced is { } replaced)
+            await ChangeAsync(replaced.SaveAsync);
         otherHolds.Position = 0;
         await ChangeAsync(async db =>
         {

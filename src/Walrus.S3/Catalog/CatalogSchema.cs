@@ -140,7 +140,7 @@ internal static class CatalogSchema
     }
 
     /// <summary>
-    /// Adds the counters, indexes and hold tables if they are missing. Releases 1.2 and 1.4 introduced them without a new schema version.
+    /// Adds the counters, indexes and hold tables if they are missing. Releases from 1.2 on added them without a new schema version.
     /// </summary>
     private static async Task AddUnversionedAsync(SqlSession db, ISqlEngine engine)
     {
@@ -167,6 +167,8 @@ internal static class CatalogSchema
                 db.Execute(DeletableBlobs.MarkUnknownMoves);
         }
 
+        if (await db.NumberAsync(engine.CountTables, ReplacedBlobs.Table) == 0)
+            await db.RunScriptAsync(ReplacedBlobs.Create(engine));
         await db.RecountIfStaleAsync(engine);
     }
 

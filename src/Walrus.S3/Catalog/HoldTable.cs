@@ -70,12 +70,13 @@ internal static class HoldTable
     public static Task<long> FindLastHoldAsync(this SqlSession db) => db.NumberAsync($"SELECT {LastHold}");
 
     /// <summary>
-    /// Returns an SQL condition that is true if a blob is currently protected from deletion by a backup hold. The argument is the blob
-    /// table's alias.
+    /// Returns an SQL condition that is true if a blob is currently protected from deletion by a backup hold, or for a replaced
+    /// catalog. The argument is the blob table's alias.
     /// </summary>
     public static string IsHeld(string blob) => $"""
-        EXISTS (SELECT 1 FROM held_blob q JOIN backup_hold h ON h.ended = 0 AND h.number >= q.first_hold
+        (EXISTS (SELECT 1 FROM held_blob q JOIN backup_hold h ON h.ended = 0 AND h.number >= q.first_hold
             WHERE q.object_id = {blob}.object_id AND h.number <= coalesce(q.last_hold, h.number))
+        OR EXISTS (SELECT 1 FROM {ReplacedBlobs.Table} r WHERE r.object_id = {blob}.object_id))
         """;
 
     /// <summary>Returns the number of the oldest active hold that is newer than the restored backup, or 0 if there is none.</summary>

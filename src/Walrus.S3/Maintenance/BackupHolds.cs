@@ -34,13 +34,18 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
     public Task<bool> ReleaseAsync(long number, CancellationToken cancellationToken) =>
         catalog.WriteAsync(db => db.EndHoldAsync(number), cancellationToken);
 
+    /// <summary>Stops keeping the blobs of a catalog that a restore has replaced. Returns false if none were kept.</summary>
+    public Task<bool> ReleaseReplacedAsync(CancellationToken cancellationToken) =>
+        catalog.WriteAsync(ReplacedBlobs.ReleaseAsync, cancellationToken);
+
     /// <summary>Ends the holds that have expired, and returns their number.</summary>
     public async Task<int> EndDueAsync(CancellationToken cancellationToken)
     {
         List<S3HoldBody> due = (await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync)).FindAll(hold => hold.Ends <= clock.GetUtcNow());
         foreach (S3HoldBody hold in due)
             await ReleaseAsync(hold.Id, cancellationToken);
-        return due.Count;
+        bool isReplacedDue = await catalog.QueryAsync(ReplacedBlobs.FindEndAsync) <= clock.GetUtcNow();
+        return due.Count + (isReplacedDue && await ReleaseReplacedAsync(cancellationToken) ? 1 : 0);
     }
 
     /// <summary>

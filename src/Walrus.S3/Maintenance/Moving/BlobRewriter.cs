@@ -81,6 +81,12 @@ internal sealed class BlobRewriter(
             ? null
             : "Backups with a hold keep the space of deleted objects. To free it, take a backup without --hold, and then give up the "
             + "held ones with 'walrus s3 hold release'.";
+        if (await catalog.QueryAsync(ReplacedBlobs.FindEndAsync) is { } until)
+        {
+            holds = ($"The database that a restore has replaced keeps its blobs until {HumanText.Time(until)}. To give them up now, run "
+                + $"'walrus s3 hold release replaced'. {holds}").TrimEnd();
+        }
+
         string? onlyHolds = holds is null ? null : $"S3 needs {lacking}. {holds}";
         if (blobs.MinBy(blob => DemandOf([blob]).Bytes) is not { } smallest)
             return onlyHolds;

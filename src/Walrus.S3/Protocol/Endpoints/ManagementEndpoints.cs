@@ -58,7 +58,10 @@ internal sealed class ManagementEndpoints(
 
     public async Task ReleaseHoldAsync(S3Request request, string id)
     {
-        if (!long.TryParse(id, out long number) || !await holds.ReleaseAsync(number, request.Aborted))
+        bool isReleased = id == S3HoldBody.Replaced
+            ? await holds.ReleaseReplacedAsync(request.Aborted)
+            : long.TryParse(id, out long number) && await holds.ReleaseAsync(number, request.Aborted);
+        if (!isReleased)
             throw new S3Exception(404, "NoSuchHold", $"The hold '{id}' does not exist, or has ended.");
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }

@@ -60,6 +60,7 @@ internal sealed class StatusEndpoint(
         {
             DefaultEncoding = setup.Settings.Encoding.ToName(),
             DefaultUndoSeconds = (long)setup.Settings.Undo.TotalSeconds,
+            ReplacedUntil = isRoot ? await ReplacedBlobs.FindEndAsync(db) : null,
             Fallback = compact.FallbackCause,
             FreeBytes = Math.Max(unsold, 0),
             ReusableBytes = Math.Max(spare + Math.Min(unsold, 0), 0),

@@ -121,6 +121,10 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         }
 
         await site.StartAsync();
+
+        // The operator is content with the restore, and wants the space of the replaced database back.
+        if ((await site.GetStatusAsync()).ReplacedUntil is not null)
+            await site.S3.ReleaseReplacedAsync(CancellationToken.None);
         await NoteOlderRestoreAsync(step);
         bool isCrowded = census.Permanent.Except(archive.Permanent).Any() || await ListHeldArchivesAsync() is not [];
         _crowded = step.WithNames && isCrowded ? step : null;
