@@ -119,14 +119,20 @@ internal static class BlobTable
         }
     }
 
-    /// <summary>Marks snapshot blobs for deletion without a grace period. <see cref="KeepSnapshotsAsync"/> does not undo this.</summary>
-    public static async Task DiscardSnapshotsAsync(this SqlSession db, IEnumerable<Placement> blobs)
+    /// <summary>
+    /// Marks snapshots and unused blobs for deletion without a grace period. <see cref="KeepSnapshotsAsync"/> does not undo this.
+    /// </summary>
+    public static async Task DiscardBlobsAsync(this SqlSession db, IEnumerable<Placement> blobs)
     {
         foreach (Placement blob in blobs)
         {
             await db.RecordStrayBlobAsync(blob);
             db.Execute(
-                $"UPDATE blob SET state = {Deleting}, live = 0, released = 1, touched = 0 WHERE object_id = $1", blob.Location.Object);
+                $"""
+                UPDATE blob SET state = {Deleting}, live = 0, released = 1, touched = 0
+                WHERE object_id = $1 AND (live = 0 OR bucket = {NoBucket})
+                """,
+                blob.Location.Object);
         }
     }
 
@@ -225,6 +231,11 @@ internal static class BlobTable
 
     public static Task<List<ObjectId>> ListBlobObjectsAsync(this SqlSession db, ObjectId first, ObjectId last) =>
         db.QueryAsync("SELECT object_id FROM blob WHERE object_id BETWEEN $1 AND $2", ReadObjectId, first, last);
+
+    /// <summary>Lists the blob objects in a range that files or holds need.</summary>
+    public static Task<List<ObjectId>> ListUsedObjectsAsync(this SqlSession db, ObjectId first, ObjectId last) => db.QueryAsync(
+        $"SELECT object_id FROM blob l WHERE object_id BETWEEN $1 AND $2 AND ((live > 0 AND bucket <> $3) OR {HoldTable.IsHeld("l")})",
+        ReadObjectId, first, last, NoBucket);
 
     private static async ValueTask<object?[]> ToRowAsync(this SqlSession db, long bucket, Placement placement, long live)
     {

@@ -23,7 +23,7 @@ internal sealed partial class MaintenanceDriver(
     private const int MaxSlowBuckets = 4;
 
     private static readonly TimeSpan MaxPeriod = TimeSpan.FromSeconds(10), StopTimeout = TimeSpan.FromSeconds(7);
-    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5), CleanupTimeout = TimeSpan.FromSeconds(30);
 
     // The last call to each bucket that a periodic round stopped waiting for.
     private readonly Dictionary<long, Task<bool>> _slow = [];
@@ -67,10 +67,18 @@ internal sealed partial class MaintenanceDriver(
 
     /// <summary>
     /// Checks the database, so that /health reports a lost database before the process is ready. The check reports its own failures, and an
-    /// unresponsive database or ledger delays startup only briefly.
+    /// unresponsive database or ledger delays startup only briefly. After a restore, the process also cleans up before it is ready.
     /// </summary>
-    public async Task StartedAsync(CancellationToken cancellationToken) => await CheckDatabaseAsync(cancellationToken)
-        .WaitAsync(CheckTimeout, clock.Underlying, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    public async Task StartedAsync(CancellationToken cancellationToken)
+    {
+        Task check = CheckDatabaseAsync(cancellationToken);
+        await check.WaitAsync(CheckTimeout, clock.Underlying, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // The periodic rounds repeat whatever fails here, and report it.
+        TimeSpan patience = check.IsCompleted ? CleanupTimeout : TimeSpan.Zero;
+        await CleanUpAfterRestoreAsync(check).WaitAsync(patience, clock.Underlying, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -108,6 +116,14 @@ internal sealed partial class MaintenanceDriver(
         await Fence.RequireCurrentAsync(cancellationToken);
         if (setup.LedgerWasRestored)
             await services.GetRequiredService<ErasedSnapshots>().RecordLedgerRestoreAsync(cancellationToken);
+    }
+
+    /// <summary>The nodes report erased blobs as unreadable within seconds, so this cannot wait for the first periodic round.</summary>
+    private async Task CleanUpAfterRestoreAsync(Task check)
+    {
+        await check;
+        if (account.WasUsed && await services.GetRequiredService<ErasedSnapshots>().IsUrgentAsync())
+            await KeepAsync(BlobTable.NoBucket);
     }
 
     private async Task<StepResult> StepAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)

@@ -1,43 +1,50 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Json;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
+using Walrus.Grains.Health;
 using Walrus.Grains.Time;
+using Walrus.Ledger.Objects;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Snapshots;
 
 /// <summary>
-/// Checks after a restore that the nodes still have S3's snapshots. A restored ledger can list snapshots that were erased after its
-/// backup. Without this check, the nodes would fail their challenges for those blobs, and a new snapshot might build on one of them.
+/// Cleans up after a restore. A restored ledger can list snapshots and unused blobs that were erased after its backup. The nodes would try
+/// to heal those forever, and a new snapshot might build on one. So this secures a snapshot, reads it back, and only then deletes them.
+/// It deletes nothing that the nodes can still deliver.
 /// </summary>
 internal sealed partial class ErasedSnapshots(
-    S3Setup setup, CatalogDatabase catalog, ProgressTable progress, CatalogSnapshots snapshots, SnapshotIndex index, LedgerReplica replica,
-    Func<SliverCensus> startCensus, NetworkClock clock, ILogger<ErasedSnapshots> logger)
+    S3Setup setup, CatalogDatabase catalog, ProgressTable progress, CatalogSnapshots snapshots, SnapshotIndex index, BlobAccount account,
+    SnapshotReader reader, BlobDeleter deleter, NetworkSurvey survey, Func<SliverCensus> startCensus, NetworkClock clock,
+    ILogger<ErasedSnapshots> logger)
 {
-    private const int SampleSize = 4, MaxDoublings = 5;
+    private const int PageSize = 1000, MaxDoublings = 5;
 
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(10);
+    private static readonly string[] SignsOfWrongDisks = ["disk_missing", "disk_failed", MovePause.DisksReplaced.Name];
 
+    private volatile bool _knowsOfRestore;
     private DateTimeOffset _due;
     private int _doublings;
     private volatile bool _hasUnrecordedRestore = setup.LedgerWasRestored;
 
-    /// <summary>
-    /// Checks that the nodes still have the snapshots. A missing current snapshot is replaced, and missing older snapshots are marked for
-    /// deletion. Returns the number of blobs marked.
-    /// </summary>
+    /// <summary>Checks the next page of the account's blobs, if a restore needs that. The result is positive after progress.</summary>
     public async Task<int> CheckIfDueAsync(CancellationToken cancellationToken)
     {
         if (clock.GetUtcNow() < _due || await FindCurrentChainAsync() is [])
             return 0;
 
         await RecordLedgerRestoreAsync(cancellationToken);
-        int discarded = await CheckIfRestoredAsync(cancellationToken);
+        if (await CheckIfRestoredAsync(cancellationToken) is > 0 and var handled)
+            return handled;
+
         _due = clock.GetUtcNow() + FirstRetry * (1 << _doublings);
         _doublings = Math.Min(_doublings + 1, MaxDoublings);
-        return discarded;
+        return 0;
     }
 
     /// <summary>Schedules a check of the snapshots if the server was started with <c>--ledger-was-restored</c>.</summary>
@@ -47,107 +54,98 @@ internal sealed partial class ErasedSnapshots(
             return;
         await catalog.WriteAsync(static db => ProgressTable.Forget(db, ProgressTable.SnapshotCheck), cancellationToken);
         _hasUnrecordedRestore = false;
+        _knowsOfRestore = true;
     }
+
+    /// <summary>Whether there has certainly been a restore, whose check is not complete.</summary>
+    public async Task<bool> IsUrgentAsync() => (_knowsOfRestore || (await catalog.QueryAsync(SnapshotState.ReadAsync)).IsRestored)
+        && (await progress.ReadAsync<Outcome>(ProgressTable.SnapshotCheck)).Value is not { IsFinal: true };
 
     private async Task<int> CheckIfRestoredAsync(CancellationToken cancellationToken)
     {
-        // Run the check only after a restore, which invalidates the saved outcome. At other times, missing snapshots suggest a temporary
-        // disk problem, so they must stay on the ledger.
+        // Run the check only after a restore, which invalidates the saved outcome. At other times, missing blobs suggest a temporary disk
+        // problem, so they must stay on the ledger.
         (Outcome? saved, long stamp) = await progress.ReadAsync<Outcome>(ProgressTable.SnapshotCheck);
-        if (saved is not null)
+        SliverCensus census = startCensus();
+        if (saved is { IsFinal: true } || !await TrySecureCurrentAsync(census, cancellationToken))
             return 0;
 
-        Outcome outcome = await CheckAsync(cancellationToken);
-        if (outcome.IsFinal)
-            await progress.SaveAsync(ProgressTable.SnapshotCheck, stamp, outcome, cancellationToken);
-        return outcome.Discarded;
-    }
+        LedgerObject[] page = account.ListObjects(saved?.After is { } after ? BcsFormat.FromBytes<ObjectId>(after) : null, PageSize);
+        Findings unused = await SurveyAsync(await SelectUnusedAsync(page), census, cancellationToken);
+        if (unused.Missing is not [] && !await TryDeleteAsync(unused.Missing, cancellationToken))
+            return 0;
+        if (!unused.IsCertain)
+            return unused.Missing.Count;
 
-    private async Task<Outcome> CheckAsync(CancellationToken cancellationToken)
-    {
-        SliverCensus census = startCensus();
-        if (!await TrySecureCurrentAsync(census, cancellationToken))
-            return new Outcome(IsFinal: false);
-
-        Findings old = await SurveyAsync(await ListSupersededAsync(cancellationToken), census, cancellationToken);
-        if (old.Missing is [])
-            return new Outcome(old.IsCertain);
-        if (!await AreEarlierBlobsIntactAsync(old.Missing, census, cancellationToken))
-        {
-            LogKept(old.Missing.Count);
-            return new Outcome(IsFinal: false);
-        }
-
-        IEnumerable<Placement> erased = old.Missing.Select(static link => BlobNetwork.Place(link.Blob, bytes: 0));
-        await catalog.WriteAsync(db => db.DiscardSnapshotsAsync(erased), cancellationToken);
-        LogDiscarded(old.Missing.Count);
-        return new Outcome(old.IsCertain, old.Missing.Count);
+        Outcome outcome = page.Length < PageSize ? new(IsFinal: true) : new(IsFinal: false, BcsFormat.ToBytes(page[^1].Id));
+        await progress.SaveAsync(ProgressTable.SnapshotCheck, stamp, outcome, cancellationToken);
+        return outcome.IsFinal ? unused.Missing.Count : page.Length;
     }
 
     /// <summary>Takes a full snapshot if part of the current one is missing. Returns true if the current snapshot is now intact.</summary>
     private async Task<bool> TrySecureCurrentAsync(SliverCensus census, CancellationToken cancellationToken)
     {
-        Findings current = await SurveyAsync(await FindCurrentChainAsync(), census, cancellationToken);
+        Findings current = await SurveyCurrentAsync();
         if (current.Missing is [])
             return current.IsCertain;
 
         LogReplacing();
         await snapshots.TakeFullAsync(cancellationToken);
-        return await SurveyAsync(await FindCurrentChainAsync(), census, cancellationToken) is { Missing: [], IsCertain: true };
+        return await SurveyCurrentAsync() is { Missing: [], IsCertain: true };
+
+        async Task<Findings> SurveyCurrentAsync() =>
+            await SurveyAsync((await FindCurrentChainAsync()).Select(static link => link.Blob), census, cancellationToken);
     }
 
-    /// <summary>
-    /// Checks a sample of blobs that are older than the missing snapshots. If the sample is missing too, the operator may have mounted the
-    /// wrong disks, so nothing should be deleted.
-    /// </summary>
-    private async Task<bool> AreEarlierBlobsIntactAsync(
-        List<SnapshotLink> missing, SliverCensus census, CancellationToken cancellationToken)
+    /// <summary>Selects superseded snapshots, and blobs that neither a file nor a hold needs. Lock records are never deletable.</summary>
+    private async Task<IEnumerable<BlobObject>> SelectUnusedAsync(LedgerObject[] page)
     {
-        List<BlobId> sample = SampleEarlierBlobs([.. missing.Select(static link => link.Blob.BlobId)]);
-        foreach (BlobId blob in sample)
+        if (page is [])
+            return [];
+        List<ObjectId> needed = await catalog.QueryAsync(db => db.ListUsedObjectsAsync(page[0].Id, page[^1].Id));
+        needed.AddRange((await FindCurrentChainAsync()).Select(static link => link.Blob.Id));
+        return page.OfType<BlobObject>().ExceptBy(needed, static blob => blob.Id).Where(blob => blob.Deletable && account.Holds(blob.Id));
+    }
+
+    /// <summary>Deletes erased blobs, unless the wrong disks may be mounted or the current snapshot cannot be read back.</summary>
+    private async Task<bool> TryDeleteAsync(List<BlobObject> erased, CancellationToken cancellationToken)
+    {
+        ActiveProblemBody[] problems = await survey.ListProblemsAsync().WaitAsync(cancellationToken);
+        if (Array.Find(problems, static problem => SignsOfWrongDisks.Contains(problem.Name)) is { } doubt)
         {
-            if (await census.CheckAsync(blob, cancellationToken) is not null)
-                return false;
+            LogKept(erased.Count, doubt.Name);
+            return false;
         }
 
-        return sample is not [];
-    }
+        await using FileStream file = reader.CreateTemporaryFile();
+        if (await FindCurrentChainAsync() is not [_, ..] chain || !await reader.TryAppendAsync(chain, file, cancellationToken))
+        {
+            LogKept(erased.Count, "the last snapshot cannot be read back");
+            return false;
+        }
 
-    /// <summary>Returns the network's oldest blobs, and those that were certified just before the newest missing blob.</summary>
-    private List<BlobId> SampleEarlierBlobs(HashSet<BlobId> missing)
-    {
-        ulong end = replica.Read(machine => missing.Max(blob => machine.FindBlob(blob)?.CertifiedPosition)) ?? 0;
+        IEnumerable<Placement> blobs = erased.Select(static blob => BlobNetwork.Place(blob, bytes: 0));
+        await catalog.WriteAsync(db => db.DiscardBlobsAsync(blobs), cancellationToken);
+        LogDiscarded(erased.Count);
 
-        // We need the last few blobs before the end position, but the ledger can only list forward. Double the range until it contains
-        // enough blobs.
-        ulong width = Math.Min(1, end);
-        while (width < end && !ListFrom(end - width).Skip(SampleSize - 1).Any())
-            width = Math.Min(2 * width, end);
-        return [.. ListFrom(0).Take(SampleSize).Union(ListFrom(end - width).TakeLast(SampleSize))];
-
-        IEnumerable<BlobId> ListFrom(ulong start) =>
-            replica.ListCertified(start, end).Select(static blob => blob.BlobId).Where(blob => !missing.Contains(blob));
+        // The nodes report these blobs as unreadable for as long as the ledger lists them, so do not wait for the next sweep.
+        for (int left = erased.Count; left > 0 && await deleter.DeleteReleasedAsync(cancellationToken) is > 0 and var deleted;)
+            left -= deleted;
+        return true;
     }
 
     private async Task<List<SnapshotLink>> FindCurrentChainAsync() =>
         index.ChainOf((await catalog.QueryAsync(SnapshotState.ReadAsync)).Head);
 
-    private async Task<List<SnapshotLink>> ListSupersededAsync(CancellationToken cancellationToken)
+    private async Task<Findings> SurveyAsync(IEnumerable<BlobObject> blobs, SliverCensus census, CancellationToken cancellationToken)
     {
-        List<SnapshotLink> all = index.ListBlobs(await index.ListHeadsAsync(cancellationToken));
-        List<SnapshotLink> current = await FindCurrentChainAsync();
-        return [.. all.ExceptBy(current.Select(static link => link.Blob.Id), static link => link.Blob.Id)];
-    }
-
-    private static async Task<Findings> SurveyAsync(List<SnapshotLink> links, SliverCensus census, CancellationToken cancellationToken)
-    {
-        List<SnapshotLink> missing = [];
+        List<BlobObject> missing = [];
         bool isCertain = true;
-        foreach (SnapshotLink link in links)
+        foreach (BlobObject blob in blobs)
         {
-            BlobTrouble? trouble = await census.CheckAsync(link.Blob.BlobId, cancellationToken);
-            if (trouble is { IsLost: true })
-                missing.Add(link);
+            BlobTrouble? trouble = await census.CheckAsync(blob.BlobId, cancellationToken);
+            if (trouble is { IsLost: true } && account.Holds(blob.Id))
+                missing.Add(blob);
             else if (trouble is not null)
                 isCertain = false;
         }
@@ -158,18 +156,19 @@ internal sealed partial class ErasedSnapshots(
     [LoggerMessage(1, LogLevel.Warning, "The nodes no longer have S3's last snapshot, so a full snapshot will replace it.")]
     private partial void LogReplacing();
 
-    [LoggerMessage(2, LogLevel.Warning, "S3 deletes {Count} blobs of superseded snapshots, because the nodes no longer have them.")]
+    [LoggerMessage(2, LogLevel.Warning, "S3 deletes {Count} unused blobs and superseded snapshots, because the nodes no longer have them.")]
     private partial void LogDiscarded(int count);
 
     [LoggerMessage(
-        3, LogLevel.Warning, "The nodes lack {Count} blobs of superseded snapshots. S3 keeps them until it finds earlier blobs intact. "
+        3, LogLevel.Warning, "The nodes lack {Count} unused blobs and superseded snapshots. S3 keeps them for now ({Cause}). "
             + "Check that the right disks are mounted, and run 'walrus s3 verify'.")]
-    private partial void LogKept(int count);
+    private partial void LogKept(int count, string cause);
 
-    private sealed record Outcome(bool IsFinal, int Discarded = 0);
+    /// <summary>The progress of the check. <c>After</c> is the last of the account's objects that it has dealt with.</summary>
+    private sealed record Outcome(bool IsFinal, byte[]? After = null);
 
     /// <summary>
     /// The result of asking the nodes about some blobs. <c>IsCertain</c> is false if the state of any blob is still unknown.
     /// </summary>
-    private sealed record Findings(List<SnapshotLink> Missing, bool IsCertain);
+    private sealed record Findings(List<BlobObject> Missing, bool IsCertain);
 }

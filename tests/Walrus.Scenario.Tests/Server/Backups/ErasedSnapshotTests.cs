@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Health;
 using Walrus.Grains.Nodes;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -54,24 +55,44 @@ public sealed class ErasedSnapshotTests(Networks networks)
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(6)]
-    public async Task No_snapshot_is_deleted_if_the_disks_also_lack_earlier_blobs(int uploadsOnDisks)
+    [InlineData("disk_missing")]
+    [InlineData("disk_failed")]
+    [InlineData("disks_replaced")]
+    public async Task Nothing_is_deleted_while_the_wrong_disks_may_be_mounted(string problem)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
-        await UploadAsync(bucket, uploadsOnDisks);
-        BlobId[] onDisks = ListBlobs();
         await UploadAsync(bucket, count: 2);
         BlobId[] before = await ListSnapshotsAsync(network.Services(0));
-        await EraseAsync(network, ListBlobs().Except(onDisks));
+        BlobId[] files = [.. bucket.OwnedBlobs().Select(static blob => blob.BlobId)];
+        await EraseAsync(network, [.. before, .. files]);
+        bucket.Service<HealthRegistry>().Report(new Problem(problem), "These may be the wrong disks.");
 
         Assert.Equal(before, (await CheckAsync(bucket))[..^1]);
 
         // A second check must also delete nothing, even though the snapshot from the first check is intact.
         Assert.Equal(before, (await CheckAsync(bucket))[..^1]);
 
-        BlobId[] ListBlobs() => [.. bucket.OwnedBlobs().Concat(bucket.OwnedBlobs(snapshots: true)).Select(static blob => blob.BlobId)];
+        bucket.Service<HealthRegistry>().Report(new Problem(problem), null);
+        Assert.DoesNotContain(await CheckAsync(bucket), before.Contains);
+        Assert.Equal(files, bucket.OwnedBlobs().Select(static blob => blob.BlobId));
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task An_erased_blob_that_no_object_uses_goes_without_its_grace_period(Database database)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(database);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await bucket.PutAsync("erased", TestBucket.Bytes(100_000));
+        await bucket.PutAsync("intact", TestBucket.Bytes(100_001));
+        BlobId erased = BlobId.Parse((await bucket.LocateAsync("erased")).BlobIds[0]);
+        await bucket.WaitAsync(minutes: 20);
+        await bucket.DeleteAsync("erased");
+        await EraseAsync(network, [erased]);
+
+        await CheckAsync(bucket);
+
+        Assert.NotEqual(erased, Assert.Single(bucket.OwnedBlobs()).BlobId);
     }
 
     [Fact]
@@ -90,7 +111,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_missing_snapshot_is_kept_if_no_earlier_blob_can_identify_the_disks()
+    public async Task An_erased_first_snapshot_is_replaced_and_deleted()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);
@@ -98,7 +119,7 @@ public sealed class ErasedSnapshotTests(Networks networks)
         BlobId only = Assert.Single(await ListSnapshotsAsync(network.Services(0)));
         await EraseAsync(network, [only]);
 
-        Assert.Contains(only, await CheckAsync(bucket));
+        Assert.NotEqual(only, Assert.Single(await CheckAsync(bucket)));
     }
 
     [Fact]

@@ -22,9 +22,6 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
 
     public async Task CheckReadsAsync() => Assert.Empty(await users.FindUnreadableAsync());
 
-    /// <summary>Returns whether the ledger lists a blob that cannot be rebuilt from the disks.</summary>
-    public async Task<bool> IsAnyBlobErasedAsync() => (await InspectAsync(site.Listed)).Tolerance < 0;
-
     /// <summary>Checks that, during a fault, the status does not report more redundancy than the readable disks provide.</summary>
     public Task CheckTruthAsync(List<SimulatedDisk>? unreadable = null) => WaitForVerdictAsync(
         [.. site.Listed.Except(unreadable ?? []).Where(static disk => disk.IsPluggedIn && !disk.Failing.HasFlag(DiskCalls.Reads))],

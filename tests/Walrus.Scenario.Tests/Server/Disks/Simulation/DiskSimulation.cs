@@ -22,7 +22,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private readonly SimulatedSite _site;
     private readonly Workload _users;
     private readonly Auditor _auditor;
-    private bool _hasBackup, _wasFullSinceBackup;
+    private bool _hasBackup;
 
     private DiskSimulation(int seed, Layout layout, Accident[] accidents)
     {
@@ -61,14 +61,12 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private async Task RunAsync(IEnumerable<Accident> accidents)
     {
         await _site.RestartAsync();
-        await _users.StoreFirstBlobAsync();
         await _users.CreateBucketAsync();
         await _users.RunAsync();
         await _auditor.CheckRecoveryAsync();
         foreach (Accident accident in accidents)
         {
             _story.Begin(accident);
-            _wasFullSinceBackup |= accident == Accident.Full;
             await SufferAsync(accident);
             if (accident == Accident.TotalLoss)
                 return;
@@ -366,7 +364,6 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _users.RecordBackup();
         await _site.BackUpAsync();
         _hasBackup = true;
-        _wasFullSinceBackup = false;
     }
 
     /// <summary>
@@ -399,16 +396,6 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _users.RecordRestore();
         _hasBackup = false;
         await _site.RestartAsync();
-        if (!_wasFullSinceBackup || !await _auditor.IsAnyBlobErasedAsync())
-            return;
-
-        // A full disk makes S3 erase unused blobs early, and the restored ledger lists them again. Every object must be readable now, but
-        // the status recovers only after S3's grace period for those blobs.
-        _story.Tell("with erased blobs");
-        await _auditor.CheckTruthAsync();
-        await _auditor.CheckReadsAsync();
-        for (int step = 0; step < 3; step++)
-            await _site.AdvanceClockAsync(seconds: 1200);
     }
 
     /// <summary>Advances the clock, so that blobs expire and S3 runs its maintenance: packing, merging, converting and deleting.</summary>

@@ -39,16 +39,6 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     /// <summary>The acknowledged objects, and the acknowledged blobs that have not expired.</summary>
     private string[] LivePaths => [.. _acknowledged.Keys.Where(path => site.Epoch < _endEpochs.GetValueOrDefault(path, uint.MaxValue))];
 
-    /// <summary>
-    /// Stores a blob that is older than all of S3's snapshots. After a restore, S3 uses older blobs to recognize the disks. Without one, it
-    /// keeps an erased snapshot on the ledger and the server stays degraded.
-    /// </summary>
-    public async Task StoreFirstBlobAsync()
-    {
-        Response response = await StoreBlobAsync(Bytes.Random(0, 1000), Hopeless);
-        Assert.True(response.IsSuccess, $"The first upload has failed: {response}");
-    }
-
     public async Task CreateBucketAsync()
     {
         await Connect().CreateBucketAsync(Bucket[1..], isPublic: false, CancellationToken.None);
