@@ -43,6 +43,22 @@ public sealed class KeptShardsTests
         Assert.Equal(ledger.Machine.StateHash(), ledger.Replay().StateHash());
     }
 
+    // This pins a known fault. Only the shards of an absent or failing member wait for room, and changing that needs a new ledger rule.
+    [Fact]
+    public void A_shard_that_moves_by_rounding_does_not_wait_for_room()
+    {
+        TestLedger ledger = new(Production(Make.Genesis(nodes: 4, shards: 10, capacity: NodeCapacity)));
+        ledger.Ok(ledger.Developer, new ReserveSpace(ledger.Machine.TotalCapacity / 100 * 90, 50));
+        int crowded = First(4).First(node => ledger.ShardsOf(ledger.NodeId(node)) == 2);
+        NodeVotes roomForTwoShards = new(100, 2000, 0, NodeCapacity / 3 * 2);
+        ledger.Ok(ledger.NodeAccounts[crowded], new SetNodeVotes(ledger.NodeId(crowded), roomForTwoShards));
+
+        ledger.Stake(ledger.Developer, ledger.NodeId(crowded), ledger.FirstStake(crowded).Principal / 20);
+        ledger.RunEpochs(3, First(4));
+
+        Assert.Equal(3, ledger.ShardsOf(ledger.NodeId(crowded)));
+    }
+
     [Fact]
     public void Of_several_absent_members_only_those_leave_whose_shards_fit()
     {

@@ -109,7 +109,7 @@ public sealed class DiskSimulationCampaign
             accidents.InsertRange(accidents.Count - 2, [Accident.Time, Accident.Time, Accident.Crowding]);
 
             // Give every node the same number of shards. Otherwise, rounding could move a dead node's extra shard to a node that has no
-            // space for it.
+            // space for it. KeptShardsTests pins that fault.
             layout = layout with { Shards = layout.Nodes == 4 ? 12 : layout.Shards };
         }
 
