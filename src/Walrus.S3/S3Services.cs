@@ -8,6 +8,7 @@ using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Moving;
+using Walrus.S3.Maintenance.Rewinding;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Notifications;
 using Walrus.S3.Protocol;
@@ -38,6 +39,7 @@ internal static class S3Services
         services.AddSingleton<MovePause>().AddSingleton<MoveWriter>().AddSingleton<BlobWriter, UploadWriter>();
         services.AddSingleton<ExtentMover>().AddSingleton<BucketConverter>().AddSingleton<SharingCheck>().AddSingleton<BlobMerger>();
         services.AddSingleton<FilePacker>().AddSingleton<BlobRewriter>().AddSingleton<RoomMaker>().AddSingleton<HoldRecovery>();
+        services.AddSingleton<FallbackUnpacker>();
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<CatalogFence>().AddSingleton<SnapshotRetention>().AddSingleton<SnapshotRestore>();
         services.AddSingleton<ErasedSnapshots>();
@@ -73,6 +75,7 @@ internal static class S3Services
         if (setup.Settings.RequestLog is not null)
             services.AddJob<RequestLog>();
         services.AddSingleton<NotificationEndpoints>().AddSingleton<KeyEndpoints>();
+        services.AddSingleton<Rewinder>().AddSingleton<UndoEndpoints>();
         services.AddSingleton<StatusEndpoint>().AddSingleton<WebsiteEndpoint>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
     }
 }

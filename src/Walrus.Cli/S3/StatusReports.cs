@@ -40,12 +40,16 @@ internal static class StatusReports
             .Add("cost per epoch", HumanText.Wal(status.CostPerEpoch))
             .Add("epochs covered", status.EpochsCovered is { } epochs ? $"{epochs}" : null)
             .Add("last snapshot", status.LastSnapshot is { } taken ? HumanText.Time(taken) : "none yet");
+        foreach (S3BucketBody bucket in status.Buckets.Where(static bucket => bucket.Undo is not null))
+            text.Add($"undo {bucket.Name}", DescribeUndo(bucket));
         foreach (S3HoldBody hold in status.Holds ?? [])
         {
             string space = $"{Size(hold.Bytes)} held, {Size(hold.RetainedBytes)} freed at its end";
             text.Add($"hold {hold.Id}", $"{hold.Name}, until {HumanText.Time(hold.Ends)}: {space}");
         }
 
+        if (status.ReplacedUntil is { } until)
+            text.Add($"hold {S3HoldBody.Replaced}", $"the database that a restore has moved aside, until {HumanText.Time(until)}");
         foreach (S3WebhookBody webhook in status.Webhooks ?? [])
             text.Add($"webhook {webhook.Name}", webhook.DescribeBacklog() + DescribeGaps(webhook) + DescribeError(webhook));
         return new Report(text.WriteText, json => JsonSerializer.Serialize(json, status, S3Json.Default.S3StatusBody));
@@ -79,6 +83,10 @@ internal static class StatusReports
 
         long? Sum(Func<S3BucketBody, long?> value) => status.Buckets.Sum(value);
     }
+
+    private static string DescribeUndo(S3BucketBody bucket) =>
+        $"{HumanText.Duration(TimeSpan.FromSeconds(bucket.Undo!.Seconds))}, back to {bucket.Undo.DescribeReach()}: "
+        + $"{Size(bucket.Size?.OldBytes)} in {HumanText.Count(bucket.Size?.OldVersions ?? 0, "old version")}";
 
     private static string DescribeGaps(S3WebhookBody webhook) =>
         (webhook.WasRestored ? "; events from before a restore may be missing" : "")

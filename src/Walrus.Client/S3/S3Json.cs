@@ -34,6 +34,9 @@ internal sealed record S3StatusBody(
     /// <summary>The encoding of new buckets. Servers before release 1.3 send none of these properties.</summary>
     public string? DefaultEncoding { get; init; }
 
+    /// <summary>The undo period of new private buckets, which is 0 if they get none. Servers without undo do not send it.</summary>
+    public long? DefaultUndoSeconds { get; init; }
+
     /// <summary>The reason why compact buckets currently get full blobs.</summary>
     public string? Fallback { get; init; }
 
@@ -41,6 +44,9 @@ internal sealed record S3StatusBody(
     /// The reason why the server has paused the packing, merging and conversion of objects. Only callers with the root key receive it.
     /// </summary>
     public string? MovesPaused { get; init; }
+
+    /// <summary>Until when the blobs of a database that a restore has replaced are kept. Only the root key receives it.</summary>
+    public DateTimeOffset? ReplacedUntil { get; init; }
 
     /// <summary>The capacity that the network has not sold.</summary>
     public long? FreeBytes { get; init; }
@@ -121,6 +127,9 @@ internal sealed record S3SpaceBody(long FullBytes, long CompactBytes, long Conve
 internal sealed record S3HoldBody(
     long Id, string Name, DateTimeOffset Ends, long Quilts, long Bytes, long RetainedBytes, string? SnapshotFailure = null)
 {
+    /// <summary>The id that releases the blobs of a database that a restore has replaced.</summary>
+    public const string Replaced = "replaced";
+
     public static readonly TimeSpan MaxDuration = TimeSpan.FromDays(3652.5);
 }
 
@@ -147,6 +156,8 @@ internal sealed record S3BucketBody(
 
     /// <summary>The bucket's blobs, or null until every process of the cluster has been upgraded.</summary>
     public S3SpaceBody? Space { get; init; }
+
+    public S3UndoBody? Undo { get; init; }
 
     public string DescribeAccess() => IsPublic ? "public" : HasPublicObjects ? "partly public" : "private";
 }
@@ -248,6 +259,8 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSerializable(typeof(S3KeyChange))]
 [JsonSerializable(typeof(S3LockedRestoreOrder))]
 [JsonSerializable(typeof(S3LockedRestoreBody))]
+[JsonSerializable(typeof(S3RewindOrder))]
+[JsonSerializable(typeof(S3RewindBody))]
 [JsonSerializable(typeof(S3ReceiptBody))]
 [JsonSerializable(typeof(S3ExtentBody[]))]
 [JsonSerializable(typeof(S3VerifiedBody))]

@@ -77,6 +77,10 @@ internal sealed class StoreBudget(
     /// </summary>
     public bool HasManyWaitingFiles => RoomForWaitingFiles > Reserve / 2;
 
+    /// <summary>Whether all small files in the database fit into blobs of their buckets' encodings, without using the reserve.</summary>
+    public bool CanPackAndKeepReserve =>
+        Fits(new Demand(_backlog.PackingBytes + Reserve, _backlog.PackingBytes, new StorePlan(StorePurpose.Packing)));
+
     public bool CanSave => account.HasSpaceFor(RoomForNextSnapshot);
 
     /// <summary>
@@ -151,6 +155,10 @@ internal sealed class StoreBudget(
         long onDisks = sizes.DiskBytes(length, blobs: length / blobBytes + 1, plan.Encoding, account.CommitteeSize);
         return new Demand(sizes.EncodedTotal(length, blobBytes, plan.Encoding), onDisks, plan);
     }
+
+    /// <summary>Returns the space that the next snapshot needs if it has to save this many more bytes of catalog rows.</summary>
+    public Demand DemandOfSnapshotWith(long rowBytes) => DemandOfFiles(
+        _backlog.UnsavedEntries * _bytesPerEntry + _backlog.Usage.PendingBytes + rowBytes, new StorePlan(StorePurpose.Snapshot));
 
     public bool Fits(Demand demand) => FindShortage(demand) is null;
 
