@@ -18,10 +18,10 @@ internal static class NetworkFolder
             else
                 Found(network);
         }
-        catch (Exception unusable)
-            when (unusable is IOException or UnauthorizedAccessException or ProtocolException or InvalidDataException)
+        catch (Exception ex)
+            when (ex is IOException or UnauthorizedAccessException or ProtocolException or InvalidDataException)
         {
-            throw new SettingException($"Walrus:Data {network.Data}: {unusable.Message}");
+            throw new SettingException($"Walrus:Data {network.Data}: {ex.Message}");
         }
     }
 

@@ -47,7 +47,7 @@ internal static class NetworkPorts
             listener.Start();
             return false;
         }
-        catch (SocketException error) when (error.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        catch (SocketException ex) when (ex.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
             return true;
         }

@@ -20,9 +20,9 @@ try
         NetworkFolder.Prepare(network);
     }
 }
-catch (SettingException invalid)
+catch (SettingException exception)
 {
-    Console.Error.WriteLine(invalid.Message);
+    Console.Error.WriteLine(exception.Message);
     return 2;
 }
 

@@ -38,9 +38,9 @@ internal sealed class Checkout(string root)
                 ? output.Trim()
                 : throw new PackException($"'{start.FileName} {string.Join(' ', start.ArgumentList)}' exited with {process.ExitCode}.");
         }
-        catch (Win32Exception failure)
+        catch (Win32Exception exception)
         {
-            throw new PackException($"Cannot start {start.FileName}. Install it, or add it to PATH. {failure.Message}");
+            throw new PackException($"Cannot start {start.FileName}. Install it, or add it to PATH. {exception.Message}");
         }
     }
 }

@@ -56,9 +56,9 @@ internal sealed class Packages(Checkout checkout)
         {
             checkout.Git("-c", "core.autocrlf=false", "archive", "--output", archive, BaselineCommit);
         }
-        catch (PackException failure)
+        catch (PackException exception)
         {
-            throw new PackException($"{failure.Message} A release needs the whole history: git fetch --unshallow");
+            throw new PackException($"{exception.Message} A release needs the whole history: git fetch --unshallow");
         }
 
         TarFile.ExtractToDirectory(archive, folder, overwriteFiles: true);

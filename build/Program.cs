@@ -50,9 +50,9 @@ int Run(ParseResult options)
         Console.WriteLine(version);
         return 0;
     }
-    catch (Exception failure) when (failure is PackException or IOException or UnauthorizedAccessException)
+    catch (Exception ex) when (ex is PackException or IOException or UnauthorizedAccessException)
     {
-        Console.Error.WriteLine(failure.Message);
+        Console.Error.WriteLine(ex.Message);
         return 1;
     }
 }

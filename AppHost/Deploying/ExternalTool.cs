@@ -37,9 +37,9 @@ internal sealed class ExternalTool(string program, string[] common, Cancellation
         {
             return Process.Start(start)!;
         }
-        catch (Win32Exception missing)
+        catch (Win32Exception exception)
         {
-            throw new DistributedApplicationException($"Cannot start {program}. Install it, and add it to the PATH.", missing);
+            throw new DistributedApplicationException($"Cannot start {program}. Install it, and add it to the PATH.", exception);
         }
     }
 

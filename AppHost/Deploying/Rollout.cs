@@ -34,10 +34,10 @@ internal static class Rollout
                 .. pods.Where(static pod => !ClusterClient.IsReady(pod)).Select(Describe),
             ];
         }
-        catch (DistributedApplicationException unreachable)
+        catch (DistributedApplicationException exception)
         {
             // The rollout continues while the API server is unreachable.
-            return [unreachable.Message];
+            return [exception.Message];
         }
     }
 

@@ -92,22 +92,22 @@ public static class WalrusServer
                 // A stop request cancels all work, including the startup.
                 return Stopped;
             }
-            catch (StateStoreException failure) when (restarted is not { } last || time.GetElapsedTime(last) > RestartInterval)
+            catch (StateStoreException ex) when (restarted is not { } last || time.GetElapsedTime(last) > RestartInterval)
             {
                 // Restart the host, so that nothing reads the ledger while its store is rebuilt.
-                await Console.Error.WriteLineAsync($"{ServerFailure.Explain(failure)} The server is restarting.");
+                await Console.Error.WriteLineAsync($"{ServerFailure.Explain(ex)} The server is restarting.");
                 (restarted, attempts) = (time.GetTimestamp(), 1);
             }
-            catch (Exception failure) when (!log.IsServing && attempts < MaxStartAttempts && ServerFailure.IsDatabaseTimeout(failure))
+            catch (Exception ex) when (!log.IsServing && attempts < MaxStartAttempts && ServerFailure.IsDatabaseTimeout(ex))
             {
                 attempts++;
-                await Console.Error.WriteLineAsync($"{ServerFailure.Explain(failure)} Starting again ({attempts} of {MaxStartAttempts}).");
+                await Console.Error.WriteLineAsync($"{ServerFailure.Explain(ex)} Starting again ({attempts} of {MaxStartAttempts}).");
             }
-            catch (Exception failure)
+            catch (Exception exception)
             {
-                string cause = ServerFailure.Explain(failure);
-                await Console.Error.WriteLineAsync(log.HasLevels ? $"{cause}{Environment.NewLine}{failure}" : cause);
-                return !log.IsServing && ServerFailure.IsLasting(failure) ? NeverStarts : Failed;
+                string cause = ServerFailure.Explain(exception);
+                await Console.Error.WriteLineAsync(log.HasLevels ? $"{cause}{Environment.NewLine}{exception}" : cause);
+                return !log.IsServing && ServerFailure.IsLasting(exception) ? NeverStarts : Failed;
             }
         }
     }
@@ -168,11 +168,11 @@ public static class WalrusServer
         {
             await host.StartAsync(stop);
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             await host.StopAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             // A failed background service only cancels the startup, so throw its exception instead.
-            if (failure is OperationCanceledException && FailureOf(host) is { } cause)
+            if (exception is OperationCanceledException && FailureOf(host) is { } cause)
                 throw cause;
             throw;
         }

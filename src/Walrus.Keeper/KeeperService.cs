@@ -128,9 +128,9 @@ internal sealed class KeeperService(
             blob.Read(0, bytes);
             order.List(ManifestRoot.Parse(bytes).Blobs.Select(static listed => listed.Id).Append(collection));
         }
-        catch (InvalidManifestException invalid)
+        catch (InvalidManifestException exception)
         {
-            order.Decline(invalid.Message);
+            order.Decline(exception.Message);
         }
     }
 

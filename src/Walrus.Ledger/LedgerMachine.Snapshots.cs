@@ -85,10 +85,10 @@ public sealed partial class LedgerMachine
         {
             Load(header, new ValueSource(source));
         }
-        catch (Exception beyond) when (beyond is ArithmeticException or ArgumentException)
+        catch (Exception ex) when (ex is ArithmeticException or ArgumentException)
         {
             // Corrupt data can decode into impossible values before the state hash, which is checked last, detects the corruption.
-            throw new InvalidSnapshotException($"it holds a value that no ledger has: {beyond.Message}");
+            throw new InvalidSnapshotException($"it holds a value that no ledger has: {ex.Message}");
         }
 
         return header;

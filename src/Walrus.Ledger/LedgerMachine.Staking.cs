@@ -81,9 +81,9 @@ public sealed partial class LedgerMachine
             pool.Withdraw(moment, position, out ulong payout);
             return new StakeView(position, rewards, early, payout, null);
         }
-        catch (LedgerException refusal)
+        catch (LedgerException exception)
         {
-            return new StakeView(position, rewards, early, null, refusal.Reason);
+            return new StakeView(position, rewards, early, null, exception.Reason);
         }
     }
 

@@ -226,9 +226,9 @@ public sealed partial class LedgerMachine
             if (_session is not null)
                 StoredHead.Save(_session, header);
         }
-        catch (Exception failure) when (_session is not null)
+        catch (Exception ex) when (_session is not null)
         {
-            _session.Abandon(failure);
+            _session.Abandon(ex);
             throw;
         }
     }

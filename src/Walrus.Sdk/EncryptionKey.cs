@@ -131,11 +131,11 @@ public sealed class EncryptionKey
                 cipher.Decrypt(Nonce(index, Length), _chunk.AsSpan(0, size), _chunk.AsSpan(size, TagBytes), _chunk.AsSpan(0, size));
                 _loaded = index;
             }
-            catch (CryptographicException mismatch)
+            catch (CryptographicException exception)
             {
                 throw new WalrusException(
                     WalrusError.DecryptionFailed,
-                    $"Chunk {index} does not decrypt: the key is wrong, or the content was changed or truncated.", mismatch);
+                    $"Chunk {index} does not decrypt: the key is wrong, or the content was changed or truncated.", exception);
             }
         }
 

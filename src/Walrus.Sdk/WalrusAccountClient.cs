@@ -98,8 +98,8 @@ public sealed class WalrusAccountClient
                 {
                     return await SignAndSendAsync(commands, cancellationToken).ConfigureAwait(false);
                 }
-                catch (WalrusException refused)
-                    when (refused is { MayHavePaid: false, InnerException: LedgerApiException { Reason: Reason.EWrongNonce } }
+                catch (WalrusException ex)
+                    when (ex is { MayHavePaid: false, InnerException: LedgerApiException { Reason: Reason.EWrongNonce } }
                         && attempt < _gateway.Options.MaxAttempts)
                 {
                     // Another process used the nonce, so the transaction was not included in a block and can be signed again.
@@ -148,13 +148,13 @@ public sealed class WalrusAccountClient
             file.Position = 0;
             return file;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             bool received = file?.Length > 0;
             file?.Dispose();
-            if (cancellationToken.IsCancellationRequested || GatewayConnection.Translate(failure) is not { } known)
+            if (cancellationToken.IsCancellationRequested || GatewayConnection.Translate(exception) is not { } known)
                 throw;
-            known.MayHavePaid = received || failure is not ReadTooDearException;
+            known.MayHavePaid = received || exception is not ReadTooDearException;
             throw known;
         }
         finally
@@ -217,10 +217,10 @@ public sealed class WalrusAccountClient
                 },
                 cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException failure)
+        catch (WalrusException exception)
         {
             // An untrusted gateway may claim that a transaction was rejected even though it submitted it.
-            failure.MayHavePaid = _verified is not null || sent > 1 || failure.Error != WalrusError.Refused;
+            exception.MayHavePaid = _verified is not null || sent > 1 || exception.Error != WalrusError.Refused;
             throw;
         }
     }
@@ -232,7 +232,7 @@ public sealed class WalrusAccountClient
             return await _gateway.RequestAsync(
                 limit => _gateway.Ledger.GetAccountAsync(Address, null, 1, limit), cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException unknown) when (unknown.InnerException is LedgerApiException { Reason: "ACCOUNT_NOT_FOUND" })
+        catch (WalrusException ex) when (ex.InnerException is LedgerApiException { Reason: "ACCOUNT_NOT_FOUND" })
         {
             return null;
         }

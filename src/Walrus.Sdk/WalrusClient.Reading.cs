@@ -129,7 +129,7 @@ public sealed partial class WalrusClient
         {
             return await BlobStream.OpenAsync(_gateway, DownloadAsync, position: 0, cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException refused) when (refused.Error == WalrusError.PaymentRequired && canBuy)
+        catch (WalrusException ex) when (ex.Error == WalrusError.PaymentRequired && canBuy)
         {
             return await Account.BuyAsync(blob, cancellationToken).ConfigureAwait(false);
         }

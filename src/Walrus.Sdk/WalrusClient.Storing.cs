@@ -86,9 +86,9 @@ public sealed partial class WalrusClient
         {
             return await _gateway.RetryAsync(AttemptAsync, cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException failure)
+        catch (WalrusException exception)
         {
-            failure.MayHavePaid = upload.UncertainAttempts > 0;
+            exception.MayHavePaid = upload.UncertainAttempts > 0;
             throw;
         }
 
@@ -115,10 +115,10 @@ public sealed partial class WalrusClient
             activity?.SetTag("walrus.blob", blob.BlobId.ToString());
             return blob;
         }
-        catch (WalrusException failure)
+        catch (WalrusException exception)
         {
-            activity?.SetStatus(ActivityStatusCode.Error, failure.Message);
-            failure.IdempotencyKey = key;
+            activity?.SetStatus(ActivityStatusCode.Error, exception.Message);
+            exception.IdempotencyKey = key;
             throw;
         }
     }
@@ -173,9 +173,9 @@ public sealed partial class WalrusClient
         {
             return FileHeaders.Of((await _gateway.GetBlobAsync(earlier, cancellationToken).ConfigureAwait(false)).Attributes);
         }
-        catch (WalrusException failure)
+        catch (WalrusException exception)
         {
-            failure.MayHavePaid = true;
+            exception.MayHavePaid = true;
             throw;
         }
     }
@@ -248,9 +248,9 @@ public sealed partial class WalrusClient
 
             return Quilt.Build(encoding, inputs);
         }
-        catch (ProtocolException refused)
+        catch (ProtocolException exception)
         {
-            throw new WalrusException(WalrusError.Refused, refused.Message, refused);
+            throw new WalrusException(WalrusError.Refused, exception.Message, exception);
         }
     }
 

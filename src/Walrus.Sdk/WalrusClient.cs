@@ -50,13 +50,13 @@ public sealed partial class WalrusClient : IDisposable
         {
             _verified = options.TrustedGenesis is { } file ? new VerifiedNetwork(_gateway, LedgerFiles.ReadGenesis(file)) : null;
         }
-        catch (WrongFileException wrong)
+        catch (WrongFileException exception)
         {
-            throw new ArgumentException($"TrustedGenesis {wrong.Message}", nameof(options), wrong);
+            throw new ArgumentException($"TrustedGenesis {exception.Message}", nameof(options), exception);
         }
-        catch (Exception invalid) when (invalid is ProtocolException or LedgerException)
+        catch (Exception ex) when (ex is ProtocolException or LedgerException)
         {
-            throw new ArgumentException($"TrustedGenesis is not a valid genesis: {invalid.Message}", nameof(options), invalid);
+            throw new ArgumentException($"TrustedGenesis is not a valid genesis: {ex.Message}", nameof(options), ex);
         }
 
         _account = options.Account is { } account ? new WalrusAccountClient(_gateway, _verified, account) : null;

@@ -34,9 +34,9 @@ internal static class AzureErrors
             // The caller cancelled between two attempts.
             throw new OperationCanceledException(cancellationToken);
         }
-        catch (Exception error) when (error is not IOException && IsFailure(error))
+        catch (Exception ex) when (ex is not IOException && IsFailure(ex))
         {
-            throw Unreachable(where, error);
+            throw Unreachable(where, ex);
         }
     }
 

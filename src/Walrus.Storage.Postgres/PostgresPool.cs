@@ -84,9 +84,9 @@ internal sealed class PostgresPool : IDisposable
         {
             return await RunAsync().WaitAsync(limit, time, cancellationToken);
         }
-        catch (TimeoutException silence)
+        catch (TimeoutException exception)
         {
-            throw new NpgsqlException($"the database did not respond within {limit.TotalSeconds:0} s", silence);
+            throw new NpgsqlException($"the database did not respond within {limit.TotalSeconds:0} s", exception);
         }
 
         async Task<T> RunAsync()

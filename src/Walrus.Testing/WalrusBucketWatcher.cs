@@ -62,9 +62,9 @@ public sealed class WalrusBucketWatcher : IAsyncDisposable
         {
             throw new TimeoutException("The watched bucket did not change for a minute.");
         }
-        catch (ChannelClosedException closed)
+        catch (ChannelClosedException exception)
         {
-            throw new InvalidOperationException("The watcher has ended, and has no more events.", closed.InnerException);
+            throw new InvalidOperationException("The watcher has ended, and has no more events.", exception.InnerException);
         }
     }
 
@@ -87,9 +87,9 @@ public sealed class WalrusBucketWatcher : IAsyncDisposable
 
             _events.Writer.Complete();
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            _events.Writer.Complete(_disposing.IsCancellationRequested ? null : failure);
+            _events.Writer.Complete(_disposing.IsCancellationRequested ? null : exception);
         }
         finally
         {

@@ -252,9 +252,9 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
             await using Stream content = await Walrus.OpenReadAsync(blob);
             await content.CopyToAsync(bytes);
         }
-        catch (WalrusException unreadable)
+        catch (WalrusException exception)
         {
-            throw Failure($"Blob {blob} is not available. {unreadable.Message}", unreadable);
+            throw Failure($"Blob {blob} is not available. {exception.Message}", exception);
         }
 
         EncodingType encoding = Ledger.Read(machine => machine.FindBlob(blob)?.EncodingType)

@@ -127,10 +127,10 @@ public sealed class WalrusTestBuckets
             S3KeyBody key = await root.CreateKeyAsync(order, cancellationToken);
             return new S3Credentials(key.AccessKey, key.SecretKey!);
         }
-        catch (S3ClientException invalid)
-            when (invalid.Code is "InvalidArgument" or "InvalidBucketName" or "MalformedPolicy" or "EntityAlreadyExists")
+        catch (S3ClientException ex)
+            when (ex.Code is "InvalidArgument" or "InvalidBucketName" or "MalformedPolicy" or "EntityAlreadyExists")
         {
-            throw new ArgumentException(invalid.Message, invalid);
+            throw new ArgumentException(ex.Message, ex);
         }
     }
 

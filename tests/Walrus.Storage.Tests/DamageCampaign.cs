@@ -117,9 +117,9 @@ public sealed class DamageCampaign : IDisposable
             Assert.True(read == Records, $"{what}: {Records - read} records are missing without a word.");
             Assert.True(file == "head", $"{what}: not found.");
         }
-        catch (StorageException found)
+        catch (StorageException exception)
         {
-            Assert.Contains(file, found.Message, StringComparison.Ordinal);
+            Assert.Contains(file, exception.Message, StringComparison.Ordinal);
         }
     }
 

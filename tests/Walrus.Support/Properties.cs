@@ -24,9 +24,9 @@ internal static class Properties
         {
             new Seeded<T>(values).Sample(assert, iter: iter, threads: 1, print: print);
         }
-        catch (CsCheckException failure)
+        catch (CsCheckException exception)
         {
-            throw WithOurSeed(failure);
+            throw WithOurSeed(exception);
         }
     }
 
@@ -50,9 +50,9 @@ internal static class Properties
         {
             await new Seeded<T>(values).SampleAsync(assert, iter: iter, threads: 1);
         }
-        catch (CsCheckException failure)
+        catch (CsCheckException exception)
         {
-            throw WithOurSeed(failure);
+            throw WithOurSeed(exception);
         }
     }
 

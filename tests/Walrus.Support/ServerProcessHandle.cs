@@ -84,11 +84,11 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
             await server._ready.Task.WaitAsync(StartLimit);
             return server;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             string said = string.Join('\n', server.Output);
             await server.DisposeAsync();
-            throw new InvalidOperationException($"The server did not become ready. It said:\n{said}", failure);
+            throw new InvalidOperationException($"The server did not become ready. It said:\n{said}", exception);
         }
     }
 

@@ -80,9 +80,9 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
                 await SendAsync(HttpMethod.Get, $"{GatewayUrl}/v1/evm/keeper", null, cancellationToken);
             return _needsReset ? "The network is starting." : null;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"Waiting for '{chain.Name}', '{chain.Network.Name}' and its keeper: {failure.Message}";
+            return $"Waiting for '{chain.Name}', '{chain.Network.Name}' and its keeper: {ex.Message}";
         }
     }
 

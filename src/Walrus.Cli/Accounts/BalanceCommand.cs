@@ -27,7 +27,7 @@ internal static class BalanceCommand
             return (await session.Gateway.Ledger.GetAccountAsync(
                 session.Account.Address, limit: 1, cancellation: cancellationToken)).Balance;
         }
-        catch (LedgerApiException unknown) when (unknown.Code == HttpStatusCode.NotFound)
+        catch (LedgerApiException ex) when (ex.Code == HttpStatusCode.NotFound)
         {
             // An account does not exist on the ledger until it first receives WAL.
             return 0;

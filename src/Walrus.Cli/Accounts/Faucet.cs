@@ -16,7 +16,7 @@ internal static class Faucet
         {
             await new FaucetClient(gateway.Http).GetWalAsync(account, frost, cancellationToken);
         }
-        catch (LedgerApiException refused) when (refused.Code is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
+        catch (LedgerApiException ex) when (ex.Code is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
         {
             throw new CommandFailedException(
                 "The gateway has no faucet: that needs a development network on this machine.",

@@ -64,10 +64,10 @@ internal static class GenerateWalletCommand
                 await gateway.GiveWalAsync(account, WalOption.ParseFrost(Gift), cancellationToken);
             });
         }
-        catch (CommandFailedException failed)
+        catch (CommandFailedException exception)
         {
             throw new CommandFailedException(
-                $"The account was created, and its key is in '{file}', but it got no WAL: {failed.Message}", failed.Next);
+                $"The account was created, and its key is in '{file}', but it got no WAL: {exception.Message}", exception.Next);
         }
     }
 }

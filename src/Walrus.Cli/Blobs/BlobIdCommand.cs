@@ -123,9 +123,9 @@ internal static class NetworkShards
             {
                 parameters = Gateway.ParametersOf(await gateway.Ledger.GetInfoAsync(cancellationToken));
             }
-            catch (LedgerApiException failed)
+            catch (LedgerApiException exception)
             {
-                throw new CommandFailedException(failed.Message, "To compute the id without a gateway, use --n-shards.");
+                throw new CommandFailedException(exception.Message, "To compute the id without a gateway, use --n-shards.");
             }
         });
         return parameters!;

@@ -30,10 +30,10 @@ internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
             YamlMappingNode root = documents.Documents.Count > 0 ? documents.Documents[0].RootNode.AsFields("the file") : [];
             return Of(Choose(root, context, path), Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
-        catch (YamlException malformed)
+        catch (YamlException exception)
         {
             throw new CommandFailedException(
-                $"'{path}' is not a client configuration: {malformed.Message.TrimEnd('.')} (line {malformed.Start.Line}).",
+                $"'{path}' is not a client configuration: {exception.Message.TrimEnd('.')} (line {exception.Start.Line}).",
                 "Correct the file, or choose another one with --config.");
         }
     }

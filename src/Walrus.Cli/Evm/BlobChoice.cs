@@ -88,9 +88,9 @@ internal sealed class BlobChoice
             await RequireFullAsync(session, walrus, blobs.Select(static blob => blob.Id));
             return new ChosenBlobs(blobs, new RootContents([id], IsCollection: true));
         }
-        catch (InvalidManifestException invalid)
+        catch (InvalidManifestException exception)
         {
-            throw new CommandFailedException(invalid.Message, "Check the id, or use --blob-id.");
+            throw new CommandFailedException(exception.Message, "Check the id, or use --blob-id.");
         }
     }
 }

@@ -47,10 +47,10 @@ internal sealed record ChosenEndowment(EscrowContract Escrow, BigInteger Id, End
             ChosenEndowment read = await session.RetryAsync(() => ReadAsync(session, escrow, id, Hex.OfNumber(receipt.Block)));
             return read.AddTo(report, session.Console, plan: null, isPayment);
         }
-        catch (Exception failure) when (failure is ChainException or CommandFailedException or OperationCanceledException)
+        catch (Exception ex) when (ex is ChainException or CommandFailedException or OperationCanceledException)
         {
             session.Console.Error.WriteLine(
-                $"Warning: it cannot be read yet. {failure.Message} Do not repeat the command; run `walrus evm status --endowment {id}`.");
+                $"Warning: it cannot be read yet. {ex.Message} Do not repeat the command; run `walrus evm status --endowment {id}`.");
             return report.Add("endowment", $"{id}");
         }
     }

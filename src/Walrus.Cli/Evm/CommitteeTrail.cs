@@ -85,9 +85,9 @@ internal sealed class CommitteeTrail(EvmSession session, Genesis genesis)
         {
             verify();
         }
-        catch (InvalidProofException invalid)
+        catch (InvalidProofException exception)
         {
-            throw new CommandFailedException(invalid.Message, Next);
+            throw new CommandFailedException(exception.Message, Next);
         }
     }
 }

@@ -41,7 +41,7 @@ internal sealed class KeeperClient(Gateway gateway, CancellationToken cancellati
             bool isItsKeeper = Serves(keeper, deployment) && EvmAddress.Parse(keeper.Address) == endowment.Terms.Keeper;
             return isItsKeeper ? await GetAsync<KeeperEndowmentBody>($"endowments/{endowment.Id}") : null;
         }
-        catch (LedgerApiException unknown) when (unknown.Code is HttpStatusCode.NotFound or HttpStatusCode.ServiceUnavailable)
+        catch (LedgerApiException ex) when (ex.Code is HttpStatusCode.NotFound or HttpStatusCode.ServiceUnavailable)
         {
             return null;
         }
@@ -72,7 +72,7 @@ internal sealed class KeeperClient(Gateway gateway, CancellationToken cancellati
         {
             return await GetAsync<KeeperOrderBody>($"orders/{Hex.Of(id)}");
         }
-        catch (LedgerApiException unknown) when (unknown.Reason is "ORDER_NOT_FOUND" or "KEEPER_UNAVAILABLE")
+        catch (LedgerApiException ex) when (ex.Reason is "ORDER_NOT_FOUND" or "KEEPER_UNAVAILABLE")
         {
             return null;
         }

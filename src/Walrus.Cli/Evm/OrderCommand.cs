@@ -101,7 +101,7 @@ internal static class OrderCommand
                 await session.PauseAsync(started);
             }
         }
-        catch (Exception failure) when (NetworkFailure.ExplainAny(failure) is { } explained)
+        catch (Exception ex) when (NetworkFailure.ExplainAny(ex) is { } explained)
         {
             throw new CommandFailedException(explained.Message, next);
         }

@@ -39,9 +39,9 @@ internal static class ClusterAccess
             await using ClusterRegistry registry = new(Require(DatabaseVariable), secret);
             return await work(registry);
         }
-        catch (ClusterException refused)
+        catch (ClusterException exception)
         {
-            throw new CommandFailedException(refused.Problem, refused.Remedy);
+            throw new CommandFailedException(exception.Problem, exception.Remedy);
         }
     }
 

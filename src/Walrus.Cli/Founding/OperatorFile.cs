@@ -91,11 +91,11 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
                 ? throw new FormatException("Its url does not begin with http:// or https://.")
                 : new OperatorFile(node, Account("gatewayAccount"), Account("s3Account")) { StakeOwner = owner };
         }
-        catch (Exception bad)
-            when (bad is JsonException or FormatException or OverflowException or InvalidOperationException or ProtocolException)
+        catch (Exception ex)
+            when (ex is JsonException or FormatException or OverflowException or InvalidOperationException or ProtocolException)
         {
             throw new CommandFailedException(
-                $"Invalid operator file '{path}': {bad.Message}", "`walrus operator init` writes such a file.");
+                $"Invalid operator file '{path}': {ex.Message}", "`walrus operator init` writes such a file.");
         }
     }
 

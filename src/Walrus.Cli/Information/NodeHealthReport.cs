@@ -31,9 +31,9 @@ internal sealed record NodeHealthReport(string? Id, string? Name, Uri Url, NodeH
         {
             return report with { Health = await nodes.For(url, report.NetworkKey ?? default).GetHealthAsync(detailed, cancellationToken) };
         }
-        catch (StorageNodeException failed)
+        catch (StorageNodeException exception)
         {
-            return report with { Failure = failed.Message, Refusal = RefusalIn(failed) };
+            return report with { Failure = exception.Message, Refusal = RefusalIn(exception) };
         }
     }
 

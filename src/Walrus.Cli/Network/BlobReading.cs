@@ -18,7 +18,7 @@ internal sealed class BlobReading(Gateway gateway, ReadPayer payer, CommandConso
         {
             return await payer.ReadAsync(blob, destination, line, cancellationToken);
         }
-        catch (BlobRefusedException missing) when (missing.Code == "BLOB_NOT_FOUND")
+        catch (BlobRefusedException ex) when (ex.Code == "BLOB_NOT_FOUND")
         {
             if (await gateway.Ledger.TryFindPastEndAsync(blob, cancellationToken) is { } end)
                 throw new CommandFailedException(

@@ -38,7 +38,7 @@ internal sealed class Gateway : IDisposable
             work(interruption.Token).GetAwaiter().GetResult();
             return ExitCodes.Done;
         }
-        catch (Exception failure) when (NetworkFailure.Explain(failure) is { } explained)
+        catch (Exception ex) when (NetworkFailure.Explain(ex) is { } explained)
         {
             throw explained;
         }

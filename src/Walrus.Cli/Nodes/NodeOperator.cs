@@ -128,7 +128,7 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
         {
             return (await Ledger.GetAccountAsync(account.Address, limit: 1, cancellation: cancellationToken)).Balance;
         }
-        catch (LedgerApiException unknown) when (unknown.Reason == "ACCOUNT_NOT_FOUND")
+        catch (LedgerApiException ex) when (ex.Reason == "ACCOUNT_NOT_FOUND")
         {
             return 0;
         }

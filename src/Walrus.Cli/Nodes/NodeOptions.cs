@@ -58,7 +58,7 @@ internal static class NodeOptions
         {
             return await session.Gateway.Ledger.GetNodeAsync(id, cancellationToken) ?? throw missing;
         }
-        catch (LedgerApiException unknown) when (unknown.Code == System.Net.HttpStatusCode.NotFound)
+        catch (LedgerApiException ex) when (ex.Code == System.Net.HttpStatusCode.NotFound)
         {
             throw missing;
         }

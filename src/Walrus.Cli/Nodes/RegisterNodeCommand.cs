@@ -94,7 +94,7 @@ internal static class RegisterNodeCommand
         {
             return (await session.SubmitAsync([order], cancellationToken)).Event<NodeRegistered>().Node;
         }
-        catch (LedgerApiException poor) when (poor.Reason == "ACCOUNT_NOT_FOUND")
+        catch (LedgerApiException ex) when (ex.Reason == "ACCOUNT_NOT_FOUND")
         {
             throw new CommandFailedException(
                 "The account of the node has never received WAL, and cannot sign before it has some.",

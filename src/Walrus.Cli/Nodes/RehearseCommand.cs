@@ -56,14 +56,14 @@ internal static class RehearseCommand
             byte[] body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
             return response.IsSuccessStatusCode ? Describe(JsonElement.Parse(body)) : throw Refusal(response.StatusCode, body, token);
         }
-        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        catch (Exception ex) when (ConnectionFailure.IsBroken(ex))
         {
-            throw new GatewayUnreachableException(http.BaseAddress, broken);
+            throw new GatewayUnreachableException(http.BaseAddress, ex);
         }
-        catch (Exception foreign) when (foreign is JsonException or FormatException or InvalidOperationException)
+        catch (Exception ex) when (ex is JsonException or FormatException or InvalidOperationException)
         {
             throw new CommandFailedException(
-                $"The response is not a rehearsal report: {foreign.Message}", "Check that --url names a gateway.");
+                $"The response is not a rehearsal report: {ex.Message}", "Check that --url names a gateway.");
         }
     }
 

@@ -77,7 +77,7 @@ internal sealed class StakeMoves
         {
             await owner.SubmitAsync([new RequestWithdrawal(stake)], cancellationToken);
         }
-        catch (TransactionAbortedException unbound) when (unbound.Reason == Reason.EWithdrawDirectly)
+        catch (TransactionAbortedException ex) when (ex.Reason == Reason.EWithdrawDirectly)
         {
             // No committee depends on this stake, so it can be withdrawn immediately.
             await WithdrawAsync(owner, stake, cancellationToken);

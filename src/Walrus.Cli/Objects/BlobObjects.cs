@@ -49,7 +49,7 @@ internal static class BlobObjects
         {
             return await ledger.GetBlobAsync(id, cancellationToken);
         }
-        catch (LedgerApiException missing) when (missing.Code == HttpStatusCode.NotFound)
+        catch (LedgerApiException ex) when (ex.Code == HttpStatusCode.NotFound)
         {
             return null;
         }

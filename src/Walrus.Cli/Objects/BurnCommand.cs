@@ -85,7 +85,7 @@ internal static class BurnCommand
 
             return blobs;
         }
-        catch (Exception failure) when (burned > 0 && NetworkFailure.Explain(failure) is { } explained)
+        catch (Exception ex) when (burned > 0 && NetworkFailure.Explain(ex) is { } explained)
         {
             throw new CommandFailedException(
                 $"Only {burned} of {blobs.Count} blob objects were destroyed. {explained.Message}", explained.Next);

@@ -68,7 +68,7 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
 
             return this;
         }
-        catch (Exception failure) when (NetworkFailure.Explain(failure) is { } explained)
+        catch (Exception ex) when (NetworkFailure.Explain(ex) is { } explained)
         {
             return this with { Objects = deleted, Refusal = $"{explained.Message} {explained.Next}" };
         }

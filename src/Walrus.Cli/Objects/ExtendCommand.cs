@@ -42,11 +42,11 @@ internal static class ExtendCommand
         {
             return await session.SubmitAsync([new ExtendBlob(id, epochs)], cancellationToken);
         }
-        catch (TransactionAbortedException other) when (other.Reason == Reason.ENotOwner)
+        catch (TransactionAbortedException ex) when (ex.Reason == Reason.ENotOwner)
         {
             throw new CommandFailedException(
-                $"The blob object is shared, or belongs to another account ({other.Reason}).",
-                $"{LedgerFailure.Spent(other)} To extend a shared blob, use --shared. For another account, use --wallet.");
+                $"The blob object is shared, or belongs to another account ({ex.Reason}).",
+                $"{LedgerFailure.Spent(ex)} To extend a shared blob, use --shared. For another account, use --wallet.");
         }
     }
 
@@ -57,11 +57,11 @@ internal static class ExtendCommand
         {
             return await session.SubmitAsync([new ExtendSharedBlob(id, epochs)], cancellationToken);
         }
-        catch (TransactionAbortedException poor) when (poor.Reason == Reason.EInsufficientBalance)
+        catch (TransactionAbortedException ex) when (ex.Reason == Reason.EInsufficientBalance)
         {
             throw new CommandFailedException(
-                $"The shared blob does not have enough funds ({poor.Reason}).",
-                $"{LedgerFailure.Spent(poor)} Add funds: walrus fund-shared-blob --shared-blob-obj-id {id} --amount WAL");
+                $"The shared blob does not have enough funds ({ex.Reason}).",
+                $"{LedgerFailure.Spent(ex)} Add funds: walrus fund-shared-blob --shared-blob-obj-id {id} --amount WAL");
         }
     }
 

@@ -202,9 +202,9 @@ internal sealed class PublishCommand(CommandConsole console)
             File.AppendAllText(Path.Combine(folder, name), "");
             return Path.Combine(folder, name);
         }
-        catch (Exception unwritable) when (unwritable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            console.Error.WriteLine($"Warning: without {_state.Name}, the next run sends everything again: {unwritable.Message.Visible()}");
+            console.Error.WriteLine($"Warning: without {_state.Name}, the next run sends everything again: {ex.Message.Visible()}");
             return null;
         }
     }

@@ -53,7 +53,7 @@ internal sealed class ShorteningNotice(WalrusSite site, SiteShortening change)
         {
             return mayOffer ? await OfferAsync(console, walrus, cancellationToken) : null;
         }
-        catch (WalrusException failed) when (NetworkFailure.Explain(failed) is { } cause)
+        catch (WalrusException ex) when (NetworkFailure.Explain(ex) is { } cause)
         {
             throw new CommandFailedException(
                 $"The site shows the new version, but keeping it failed. {cause.Message}", $"{cause.Next} Then run `{Remedy}`.");

@@ -47,10 +47,10 @@ internal sealed class QuiltCopy : IDisposable
                     $"The gateway sent blob {metadata.BlobId} instead of {quilt}.", "Choose another gateway with --url.");
             return new QuiltCopy(file, blob, metadata);
         }
-        catch (InvalidQuiltException other)
+        catch (InvalidQuiltException exception)
         {
             await file.DisposeAsync();
-            throw new CommandFailedException(other.Message, $"To read the blob as it is: walrus read {quilt}");
+            throw new CommandFailedException(exception.Message, $"To read the blob as it is: walrus read {quilt}");
         }
         catch
         {
@@ -68,10 +68,10 @@ internal sealed class QuiltCopy : IDisposable
             _reader.RequirePlace(columns);
             return _reader.ReadPatch(columns, Columns(columns));
         }
-        catch (InvalidQuiltException missing)
+        catch (InvalidQuiltException exception)
         {
             throw new CommandFailedException(
-                missing.Message, "`walrus list-patches-in-quilt` shows the files of a quilt with their patch ids.");
+                exception.Message, "`walrus list-patches-in-quilt` shows the files of a quilt with their patch ids.");
         }
     }
 

@@ -44,9 +44,9 @@ internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Give
             return new QuiltEntry(
                 path, identifier, json.RootElement.TryGetProperty("tags", out JsonElement tags) ? ReadTags(tags) : QuiltTags.Empty);
         }
-        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or FormatException)
+        catch (Exception ex) when (ex is JsonException or InvalidOperationException or FormatException)
         {
-            throw new CommandFailedException($"Invalid value '{text}' for --blobs: {malformed.Message}", Form);
+            throw new CommandFailedException($"Invalid value '{text}' for --blobs: {ex.Message}", Form);
         }
     }
 

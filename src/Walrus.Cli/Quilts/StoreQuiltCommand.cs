@@ -72,10 +72,10 @@ internal static class StoreQuiltCommand
                 Gateway.ParametersOf(network),
                 files.Zip(open.All, static (file, content) => new QuiltInput(file.Identifier, content.Source, file.Tags)));
         }
-        catch (QuiltRefusedException refused)
+        catch (QuiltRefusedException exception)
         {
             throw new CommandFailedException(
-                refused.Message, "Nothing was stored. Choose other identifiers with --blobs, or store fewer files at a time.");
+                exception.Message, "Nothing was stored. Choose other identifiers with --blobs, or store fewer files at a time.");
         }
     }
 
@@ -96,7 +96,7 @@ internal static class StoreQuiltCommand
             TransactionEffects effects = await session.SubmitAsync(transaction, cancellationToken);
             return share ? effects.Event<BlobShared>().SharedObjectId : null;
         }
-        catch (Exception failure) when (NetworkFailure.Explain(failure) is { } explained)
+        catch (Exception ex) when (NetworkFailure.Explain(ex) is { } explained)
         {
             if (share)
                 throw new CommandFailedException(

@@ -143,14 +143,14 @@ internal sealed class KeyCommand(CommandConsole console)
             using Stream file = path == StandardInput ? console.OpenInput() : File.OpenRead(path);
             return S3KeyOrder.ReadText(file);
         }
-        catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException or ArgumentException)
+        catch (Exception ex) when (ex is FileNotFoundException or DirectoryNotFoundException or ArgumentException)
         {
             // The user may have passed the secret itself instead of a path, so do not print the value.
             throw new CommandFailedException($"The file of {option.Name} does not exist.", "Name a file, or - for standard input.");
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new CommandFailedException($"The file of {option.Name} cannot be read: {unreadable.Message}", "Check the file's path.");
+            throw new CommandFailedException($"The file of {option.Name} cannot be read: {ex.Message}", "Check the file's path.");
         }
     }
 }

@@ -105,9 +105,9 @@ internal static class S3Command
             {
                 return await work(server.Connect(network, console.Clock), parsed, cancellationToken);
             }
-            catch (S3ClientException failure)
+            catch (S3ClientException exception)
             {
-                throw new CommandFailedException(failure.Message, ConnectionFailure.AdviseOnTls(failure) ?? NextAfter(failure.Code));
+                throw new CommandFailedException(exception.Message, ConnectionFailure.AdviseOnTls(exception) ?? NextAfter(exception.Code));
             }
         });
 

@@ -82,7 +82,7 @@ internal sealed class S3Locator
         {
             return S3Environment.Parse($"'{file}'", TextFile.Decode(await File.ReadAllBytesAsync(file, cancellationToken)), served);
         }
-        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        catch (IOException ex) when (ex is FileNotFoundException or DirectoryNotFoundException)
         {
             bool mayBeHidden = served is null && parsed.GetValue(_data) is null && Directory.Exists(ServedFolder.SystemRoot);
             throw new CommandFailedException(
@@ -115,11 +115,11 @@ internal sealed class S3Locator
             throw new CommandFailedException(
                 $"The gateway at {gateway} did not respond within {S3Client.RequestTimeout.TotalSeconds} s.", Choices);
         }
-        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        catch (Exception ex) when (ConnectionFailure.IsBroken(ex))
         {
             throw new CommandFailedException(
-                $"The connection to the gateway at {gateway} failed: {broken.GetBaseException().Message.TrimEnd('.')}.",
-                ConnectionFailure.AdviseOnTls(broken) ?? Choices);
+                $"The connection to the gateway at {gateway} failed: {ex.GetBaseException().Message.TrimEnd('.')}.",
+                ConnectionFailure.AdviseOnTls(ex) ?? Choices);
         }
     }
 }

@@ -35,9 +35,9 @@ internal static class JsonCommand
             using JsonDocument json = JsonDocument.Parse(text);
             return JsonArguments.Read(json.RootElement, root);
         }
-        catch (Exception malformed) when (malformed is JsonException or FormatException or InvalidOperationException)
+        catch (Exception ex) when (ex is JsonException or FormatException or InvalidOperationException)
         {
-            throw new CommandFailedException($"This is not a command in JSON: {malformed.Message}", $"For example: {Example}");
+            throw new CommandFailedException($"This is not a command in JSON: {ex.Message}", $"For example: {Example}");
         }
     }
 }

@@ -31,7 +31,7 @@ internal sealed class ShardMarket(StakingBody body)
         {
             return new ShardMarket(await ledger.GetJsonAsync("/v1/ledger/nodes", ApiJson.Read<StakingBody>, cancellationToken));
         }
-        catch (LedgerApiException old) when (old.Code == HttpStatusCode.NotFound)
+        catch (LedgerApiException ex) when (ex.Code == HttpStatusCode.NotFound)
         {
             return null;
         }

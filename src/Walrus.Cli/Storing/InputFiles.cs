@@ -21,10 +21,10 @@ internal sealed class InputFiles : IDisposable
             foreach (string path in paths)
                 _files.Add(BlobFile.Open(path, console, areSecret));
         }
-        catch (CommandFailedException failed)
+        catch (CommandFailedException exception)
         {
             Dispose();
-            throw new CommandFailedException(failed.Message, $"{failed.Next} Nothing was stored.");
+            throw new CommandFailedException(exception.Message, $"{exception.Next} Nothing was stored.");
         }
         catch
         {

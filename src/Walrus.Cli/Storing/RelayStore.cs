@@ -46,10 +46,10 @@ internal sealed class RelayStore(
             if (await new RelayClient(_relay.Http).IsFreeAsync(cancellationToken))
                 return;
         }
-        catch (Exception failure) when (NetworkFailure.Explain(failure) is not null)
+        catch (Exception ex) when (NetworkFailure.Explain(ex) is not null)
         {
             throw new CommandFailedException(
-                $"There is no upload relay at {url}: {failure.Message}",
+                $"There is no upload relay at {url}: {ex.Message}",
                 "Nothing was spent. Correct --upload-relay: every gateway is a relay.");
         }
 
@@ -74,14 +74,14 @@ internal sealed class RelayStore(
             (LedgerBlob blob, ObjectId? shared, ulong fee) = await CertifyAsync(registered.Blob, certificate, order, cancellationToken);
             return RelayReceipt.OfBlob(blob, shared, registered.Cost + fee, known is null ? order.Epochs : null);
         }
-        catch (Exception failure) when (NetworkFailure.ExplainAny(failure) is { } explained)
+        catch (Exception ex) when (NetworkFailure.ExplainAny(ex) is { } explained)
         {
             string spent = registered.Cost > 0 ? $"{HumanText.Wal(registered.Cost)} were spent on it." : "Nothing more was spent.";
             CommandFailedException unfinished = new(
-                $"The blob is registered, but not stored: {(failure is StoreRefusedException ? failure : explained).Message}",
+                $"The blob is registered, but not stored: {(ex is StoreRefusedException ? ex : explained).Message}",
                 $"{spent} Run the same command again within this epoch: unless `walrus list-blobs` shows the blob as confirmed, "
                     + "it uses the same blob object and does not pay twice.");
-            if (failure is not OperationCanceledException)
+            if (ex is not OperationCanceledException)
                 throw unfinished;
             console.Error.WriteLine($"Note: {unfinished.Message}\n{unfinished.Next}");
             throw;

@@ -75,7 +75,7 @@ internal static class StoreCommand
         {
             return new FileOutcome(path, await store.StoreAsync(source, $"{label} {path.Visible()}", order, cancellationToken), null);
         }
-        catch (Exception failure) when (failure is not OperationCanceledException && NetworkFailure.ExplainAny(failure) is { } explained)
+        catch (Exception ex) when (ex is not OperationCanceledException && NetworkFailure.ExplainAny(ex) is { } explained)
         {
             return new FileOutcome(path, null, explained);
         }

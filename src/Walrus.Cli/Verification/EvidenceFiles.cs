@@ -22,9 +22,9 @@ internal static class EvidenceFiles
         {
             return read(File.ReadAllBytes(path));
         }
-        catch (WrongFileException wrong)
+        catch (WrongFileException exception)
         {
-            throw new CommandFailedException($"'{path}' {wrong.Message}", wrong.Advice);
+            throw new CommandFailedException($"'{path}' {exception.Message}", exception.Advice);
         }
     }
 }

@@ -46,7 +46,7 @@ internal static class GatewayLedger
         {
             return await ledger.GetHandoverAsync(turn.Header.Epoch, cancellationToken);
         }
-        catch (LedgerApiException missing) when (missing.Code == System.Net.HttpStatusCode.NotFound)
+        catch (LedgerApiException ex) when (ex.Code == System.Net.HttpStatusCode.NotFound)
         {
             return null;
         }

@@ -46,9 +46,9 @@ internal static class VerifyChallengeCommand
         {
             return ChallengeAudit.Verify(transcript);
         }
-        catch (ChallengeAuditException wrong)
+        catch (ChallengeAuditException exception)
         {
-            throw new CommandFailedException(wrong.Message, "The transcript is not valid: it is forged or damaged.");
+            throw new CommandFailedException(exception.Message, "The transcript is not valid: it is forged or damaged.");
         }
     }
 }

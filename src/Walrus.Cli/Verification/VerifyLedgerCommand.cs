@@ -44,17 +44,17 @@ internal static class VerifyLedgerCommand
             using Gateway gateway = new(url, console.Network);
             return await GatewayLedger.VerifyAsync(gateway.Ledger, expected, console, cancellationToken);
         }
-        catch (ProtocolException wrong)
+        catch (ProtocolException exception)
         {
-            throw new CommandFailedException(wrong.Message, "The ledger is not valid: do not rely on it.");
+            throw new CommandFailedException(exception.Message, "The ledger is not valid: do not rely on it.");
         }
-        catch (StateStoreException failure)
+        catch (StateStoreException ex)
         {
-            throw new CommandFailedException(failure.Message, "Set TMPDIR (TMP on Windows) to a folder with room for the ledger's state.");
+            throw new CommandFailedException(ex.Message, "Set TMPDIR (TMP on Windows) to a folder with room for the ledger's state.");
         }
-        catch (StorageException damaged)
+        catch (StorageException exception)
         {
-            throw new CommandFailedException(damaged.Message, "The journal cannot be read to its end. Restore it from a backup.");
+            throw new CommandFailedException(exception.Message, "The journal cannot be read to its end. Restore it from a backup.");
         }
     }
 

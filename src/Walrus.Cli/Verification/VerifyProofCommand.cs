@@ -61,24 +61,24 @@ internal static class VerifyProofCommand
             statement.RequireCertified(demand);
             return statement;
         }
-        catch (BlobNotCertifiedException gone)
+        catch (BlobNotCertifiedException exception)
         {
-            throw new CommandFailedException(gone.Message, "The proof is valid: the ledger says so.");
+            throw new CommandFailedException(exception.Message, "The proof is valid: the ledger says so.");
         }
-        catch (StaleProofException stale)
+        catch (StaleProofException exception)
         {
             throw new CommandFailedException(
-                stale.Message, "Fetch a newer proof: GET /v1/ledger/proofs/blobs/<blob id>?minHeight=<height>.");
+                exception.Message, "Fetch a newer proof: GET /v1/ledger/proofs/blobs/<blob id>?minHeight=<height>.");
         }
-        catch (InvalidProofException invalid) when (invalid.Fault == ProofFault.WrongNetwork)
+        catch (InvalidProofException ex) when (ex.Fault == ProofFault.WrongNetwork)
         {
             throw new CommandFailedException(
-                $"{invalid.Message} ({invalid.Fault})",
+                $"{ex.Message} ({ex.Fault})",
                 "Choose the genesis of the proof's network with --genesis, or one of its gateways with --url.");
         }
-        catch (InvalidProofException invalid)
+        catch (InvalidProofException ex)
         {
-            throw new CommandFailedException($"{invalid.Message} ({invalid.Fault})", "The proof is not valid: it is forged or damaged.");
+            throw new CommandFailedException($"{ex.Message} ({ex.Fault})", "The proof is not valid: it is forged or damaged.");
         }
     }
 

@@ -80,13 +80,13 @@ internal static class VerifyReceiptCommand
                 : throw new CommandFailedException(
                     $"The blob {statement.BlobId} is not permanent.", "Its proof is valid: the ledger says so.");
         }
-        catch (InvalidProofException invalid) when (invalid.Fault == ProofFault.WrongNetwork)
+        catch (InvalidProofException ex) when (ex.Fault == ProofFault.WrongNetwork)
         {
-            throw new CommandFailedException(invalid.Message, "Choose the genesis of the receipt's network with --genesis.");
+            throw new CommandFailedException(ex.Message, "Choose the genesis of the receipt's network with --genesis.");
         }
-        catch (Exception invalid) when (invalid is InvalidProofException or ProtocolException)
+        catch (Exception ex) when (ex is InvalidProofException or ProtocolException)
         {
-            throw new CommandFailedException(invalid.Message, Forged);
+            throw new CommandFailedException(ex.Message, Forged);
         }
     }
 

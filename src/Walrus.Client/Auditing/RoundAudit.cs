@@ -78,9 +78,9 @@ internal sealed class RoundAudit
         {
             return new CompactAudit(compact, _committee.Parameters, seed.Bytes);
         }
-        catch (ProtocolException invalid)
+        catch (ProtocolException exception)
         {
-            throw Wrong($"has invalid evidence about compact blobs: {invalid.Message.TrimEnd('.')}");
+            throw Wrong($"has invalid evidence about compact blobs: {exception.Message.TrimEnd('.')}");
         }
     }
 
@@ -110,9 +110,9 @@ internal sealed class RoundAudit
                 BcsFormat.FromBytes<GeneralRecoverySymbol>(shown.Symbol.Span),
                 VerifiedBlobMetadata.Verify(shown.Blob, metadata, _committee.Parameters));
         }
-        catch (ProtocolException invalid)
+        catch (ProtocolException exception)
         {
-            throw Wrong($"shows no symbol of blob {shown.Blob}: {invalid.Message}");
+            throw Wrong($"shows no symbol of blob {shown.Blob}: {exception.Message}");
         }
     }
 
@@ -156,7 +156,7 @@ internal sealed class RoundAudit
             return BlsVerifier.Verify(
                 BlsPublicKey.Parse(_committee[nonce.Node].PublicKey.Span), message, BlsSignature.Parse(nonce.Signature.Span));
         }
-        catch (Exception malformed) when (malformed is InvalidKeyException or InvalidSignatureException)
+        catch (Exception ex) when (ex is InvalidKeyException or InvalidSignatureException)
         {
             return false;
         }

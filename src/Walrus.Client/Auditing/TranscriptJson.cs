@@ -19,9 +19,9 @@ internal abstract class TextConverter<T>(Func<string, T> parse, Func<T, string> 
         {
             return parse(text);
         }
-        catch (Exception invalid) when (invalid is FormatException or ArgumentException)
+        catch (Exception ex) when (ex is FormatException or ArgumentException)
         {
-            throw new JsonException(invalid.Message, invalid);
+            throw new JsonException(ex.Message, ex);
         }
     }
 

@@ -45,9 +45,9 @@ internal static class ManifestPage
             Require(root.FindPage(files[^1].Path) == index, "a page overlaps the next");
             return files;
         }
-        catch (BcsException malformed)
+        catch (BcsException exception)
         {
-            throw new InvalidManifestException(malformed.Message);
+            throw new InvalidManifestException(exception.Message);
         }
     }
 

@@ -39,9 +39,9 @@ internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blob
             Require(Ascends(pages, PageRef.Order.Compare), "its pages are out of order");
             return new ManifestRoot((long)files, (long)size, blobs, pages);
         }
-        catch (BcsException malformed)
+        catch (BcsException exception)
         {
-            throw new InvalidManifestException(malformed.Message);
+            throw new InvalidManifestException(exception.Message);
         }
     }
 

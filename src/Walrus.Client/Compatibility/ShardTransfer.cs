@@ -59,9 +59,9 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
                 ? last
                 : throw new InvalidNodeAnswerException(source.Url, $"{taken} slivers are more than the {slice.Count} asked for.");
         }
-        catch (InvalidNodeAnswerException wrong)
+        catch (InvalidNodeAnswerException exception)
         {
-            observer?.Observe(new NodeObservation(source, NodeObservationKind.Wrong, last ?? slice.From, null, slice.Axis, wrong));
+            observer?.Observe(new NodeObservation(source, NodeObservationKind.Wrong, last ?? slice.From, null, slice.Axis, exception));
             throw;
         }
     }
@@ -85,10 +85,10 @@ public sealed class ShardTransfer(StorageNodeClients clients, BoundedWork work, 
         {
             await work.RunAsync(() => Verify(sliver, slice, metadata), cancellationToken).ConfigureAwait(false);
         }
-        catch (ProtocolException wrong)
+        catch (ProtocolException ex)
         {
             throw new InvalidNodeAnswerException(
-                source.Url, $"The {slice.Axis} sliver of shard {slice.Shard} of blob {sliver.Blob} is wrong: {wrong.Message}", wrong);
+                source.Url, $"The {slice.Axis} sliver of shard {slice.Shard} of blob {sliver.Blob} is wrong: {ex.Message}", ex);
         }
 
         await receiver.KeepAsync(sliver.Blob, slice, sliver.Body.Memory, cancellationToken).ConfigureAwait(false);

@@ -36,9 +36,9 @@ internal static class LedgerFiles
         {
             return ChallengeTranscript.Parse(file);
         }
-        catch (JsonException damaged)
+        catch (JsonException exception)
         {
-            string place = damaged.LineNumber is { } line ? $" in line {line + 1}" : "";
+            string place = exception.LineNumber is { } line ? $" in line {line + 1}" : "";
             throw Refuse(file, $"is not a transcript, or it is damaged{place}.", "Fetch it from a gateway: GET /v1/challenges/EPOCH.");
         }
     }
@@ -61,10 +61,10 @@ internal static class LedgerFiles
         {
             return BcsFormat.FromBytes<T>(isJson ? ReadField(text, name) : file.Span);
         }
-        catch (Exception damaged) when (damaged is JsonException or FormatException or ProtocolException or LedgerException)
+        catch (Exception ex) when (ex is JsonException or FormatException or ProtocolException or LedgerException)
         {
             // For plain text, the decoder would report the first letter as an unknown version, so omit its message.
-            string detail = isText && !isJson ? "." : $", or it is damaged: {damaged.Message}";
+            string detail = isText && !isJson ? "." : $", or it is damaged: {ex.Message}";
             throw Refuse(file, $"is not a {name}{detail}", $"Fetch the {name} from the ledger API of a gateway.");
         }
     }
@@ -105,7 +105,7 @@ internal static class LedgerFiles
             using JsonDocument json = JsonDocument.Parse(TextFile.ToUtf8(file));
             return json.RootElement.GetProperty("error").GetProperty("message").GetString();
         }
-        catch (Exception other) when (other is JsonException or InvalidOperationException or KeyNotFoundException)
+        catch (Exception ex) when (ex is JsonException or InvalidOperationException or KeyNotFoundException)
         {
             return null;
         }

@@ -82,7 +82,7 @@ public sealed record ErrorEnvelope(ErrorStatus Status, string Reason, string Dom
             using JsonDocument document = JsonDocument.Parse(body);
             return ErrorEnvelopeReader.TryRead(document.RootElement, httpCode, out envelope);
         }
-        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        catch (Exception ex) when (ex is JsonException or InvalidOperationException)
         {
             // Errors raised before a handler runs are plain text (HTTP API 2.2), and JSON strings may contain invalid Unicode.
             envelope = null;

@@ -52,13 +52,13 @@ internal sealed class ProxyBlame : DelegatingHandler
             HttpResponseMessage answer = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
             return request.RequestUri!.Scheme == Uri.UriSchemeHttp ? RefusePage(answer) : answer;
         }
-        catch (HttpRequestException failure)
+        catch (HttpRequestException exception)
         {
-            throw new ProxiedRequestException(failure.HttpRequestError, Describe(failure, proxy), failure, failure.StatusCode);
+            throw new ProxiedRequestException(exception.HttpRequestError, Describe(exception, proxy), exception, exception.StatusCode);
         }
-        catch (SocketException reset)
+        catch (SocketException exception)
         {
-            throw new ProxiedRequestException(HttpRequestError.ConnectionError, Describe(reset, proxy), reset, status: null);
+            throw new ProxiedRequestException(HttpRequestError.ConnectionError, Describe(exception, proxy), exception, status: null);
         }
     }
 

@@ -106,7 +106,7 @@ internal static class TcpConnector
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, SecondsBetweenProbes);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, Probes);
         }
-        catch (SocketException failure) when (failure.SocketErrorCode == SocketError.ProtocolOption)
+        catch (SocketException ex) when (ex.SocketErrorCode == SocketError.ProtocolOption)
         {
             // Wine and old versions of Windows lack these options, so their default times apply.
         }

@@ -26,12 +26,12 @@ internal static class ApiJson
         {
             return (T?)json.Deserialize(Reading.GetTypeInfo(typeof(T))) ?? throw new FormatException("Expected an object, not null.");
         }
-        catch (JsonException malformed)
+        catch (JsonException exception)
         {
             // The serializer's own messages name internal types, so they are replaced with messages that are meant for users.
             throw MissingNames(json, typeof(T)).FirstOrDefault() is { } name
                 ? Missing(name)
-                : new FormatException($"'{malformed.Path}' is malformed.", malformed);
+                : new FormatException($"'{exception.Path}' is malformed.", exception);
         }
     }
 

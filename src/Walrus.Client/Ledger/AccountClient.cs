@@ -30,7 +30,7 @@ public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
                     ? throw new TransactionAbortedException(abort) { Fee = effects.Cost.Other }
                     : effects;
             }
-            catch (LedgerApiException refused) when (refused.Reason == Reason.EWrongNonce && attempt < Attempts)
+            catch (LedgerApiException ex) when (ex.Reason == Reason.EWrongNonce && attempt < Attempts)
             {
                 // Another transaction used the nonce. This one was not included in a block, so signing it again cannot spend twice.
             }

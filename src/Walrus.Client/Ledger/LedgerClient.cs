@@ -110,10 +110,10 @@ public sealed class LedgerClient(HttpClient http)
                     : new LedgerApiException(http.BaseAddress, sign);
             }
         }
-        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
+        catch (Exception ex) when (ConnectionFailure.IsBrokenOrTimedOut(ex, cancellationToken))
         {
             throw new LedgerApiException(
-                $"The ledger API at {http.BaseAddress} cannot be reached: {ConnectionFailure.Describe(failure)}", failure);
+                $"The ledger API at {http.BaseAddress} cannot be reached: {ConnectionFailure.Describe(ex)}", ex);
         }
     }
 
@@ -180,13 +180,13 @@ public sealed class LedgerClient(HttpClient http)
                 ?? throw new LedgerApiException($"The ledger API's response exceeds {limit} bytes.");
             return read(body.Memory);
         }
-        catch (Exception nonsense) when (nonsense is JsonException or FormatException or InvalidOperationException or ProtocolException)
+        catch (Exception ex) when (ex is JsonException or FormatException or InvalidOperationException or ProtocolException)
         {
-            throw new LedgerApiException($"The ledger API's response is malformed: {nonsense.Message}", nonsense);
+            throw new LedgerApiException($"The ledger API's response is malformed: {ex.Message}", ex);
         }
-        catch (IOException broken)
+        catch (IOException exception)
         {
-            throw new LedgerApiException($"The ledger API's response was cut off: {broken.Message}", broken);
+            throw new LedgerApiException($"The ledger API's response was cut off: {exception.Message}", exception);
         }
     }
 }

@@ -39,8 +39,8 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
         {
             return await connection.MoveNextAsync().ConfigureAwait(false);
         }
-        catch (Exception broken) when (!cancellationToken.IsCancellationRequested
-            && broken is IOException or LedgerApiException { Code: null or >= System.Net.HttpStatusCode.InternalServerError })
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested
+            && ex is IOException or LedgerApiException { Code: null or >= System.Net.HttpStatusCode.InternalServerError })
         {
             return false;
         }
@@ -61,9 +61,9 @@ public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
                 using JsonDocument json = JsonDocument.Parse(data.ToArray());
                 return ApiJson.Read<LedgerEventBody>(json.RootElement).ToEvent();
             }
-            catch (Exception nonsense) when (nonsense is JsonException or FormatException or InvalidOperationException)
+            catch (Exception ex) when (ex is JsonException or FormatException or InvalidOperationException)
             {
-                throw new LedgerApiException($"An event of the ledger API is malformed: {nonsense.Message}", nonsense);
+                throw new LedgerApiException($"An event of the ledger API is malformed: {ex.Message}", ex);
             }
         });
         await foreach (SseItem<LedgerEventAnswer> item in parser.EnumerateAsync(cancellationToken).ConfigureAwait(false))

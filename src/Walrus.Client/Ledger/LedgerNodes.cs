@@ -29,9 +29,9 @@ public static class LedgerNodes
         {
             return new LedgerNode(found.Id, ReadProfile(found.Fields.Member("profile")), ReadVotes(found.Fields.Member("votes")));
         }
-        catch (Exception nonsense) when (nonsense is FormatException or InvalidOperationException)
+        catch (Exception ex) when (ex is FormatException or InvalidOperationException)
         {
-            throw new LedgerApiException($"The ledger API's response is malformed: {nonsense.Message}", nonsense);
+            throw new LedgerApiException($"The ledger API's response is malformed: {ex.Message}", ex);
         }
     }
 

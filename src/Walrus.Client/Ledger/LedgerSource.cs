@@ -41,8 +41,8 @@ internal sealed class LedgerSource(HttpClient http)
             string path = LedgerClient.Path($"/v1/ledger/blocks?from={from}&limit={limit}&wait={(int)wait.TotalSeconds}");
             return await Ledger.GetBcsAsync<BlockRange>(path, cancellationToken).ConfigureAwait(false);
         }
-        catch (LedgerApiException unknown)
-            when (unknown is { Code: HttpStatusCode.NotFound or HttpStatusCode.MisdirectedRequest, Reason: not NotKept })
+        catch (LedgerApiException ex)
+            when (ex is { Code: HttpStatusCode.NotFound or HttpStatusCode.MisdirectedRequest, Reason: not NotKept })
         {
             return await PollAsync(from, limit, wait, cancellationToken).ConfigureAwait(false);
         }

@@ -60,7 +60,7 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
         {
             return await ledger.GetJsonAsync(path, ApiJson.Read<AccountBody>, cancellationToken).ConfigureAwait(false);
         }
-        catch (LedgerApiException unknown) when (unknown.Reason == "ACCOUNT_NOT_FOUND")
+        catch (LedgerApiException ex) when (ex.Reason == "ACCOUNT_NOT_FOUND")
         {
             return null;
         }
@@ -73,7 +73,7 @@ public sealed class OwnedObjects(LedgerClient ledger, Address owner)
         {
             return await ledger.GetObjectAsync(id, cancellationToken).ConfigureAwait(false);
         }
-        catch (LedgerApiException gone) when (gone.Code == HttpStatusCode.NotFound)
+        catch (LedgerApiException ex) when (ex.Code == HttpStatusCode.NotFound)
         {
             return null;
         }

@@ -69,9 +69,9 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
                 await CopyAsync(response.Content, rest.Length, destination, Advance, cancellationToken).ConfigureAwait(false);
                 return null;
             }
-            catch (ReadPaymentException broken) when (voucher is null)
+            catch (ReadPaymentException ex) when (voucher is null)
             {
-                interruption = broken;
+                interruption = ex;
             }
         }
 
@@ -126,9 +126,9 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
                 ? envelope
                 : null;
         }
-        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        catch (Exception ex) when (ConnectionFailure.IsBroken(ex))
         {
-            throw new GatewayUnreachableException(http.BaseAddress, broken);
+            throw new GatewayUnreachableException(http.BaseAddress, ex);
         }
     }
 
@@ -147,9 +147,9 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
         {
             return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
+        catch (Exception ex) when (ConnectionFailure.IsBrokenOrTimedOut(ex, cancellationToken))
         {
-            throw new GatewayUnreachableException(http.BaseAddress, failure);
+            throw new GatewayUnreachableException(http.BaseAddress, ex);
         }
     }
 
@@ -182,9 +182,9 @@ internal sealed class GatewayBlobs(HttpClient http, ConsistencyCheck check)
                 buffer.AsMemory(0, (int)Math.Min(buffer.Length, left)), 1, throwOnEndOfStream: true,
                 cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        catch (Exception ex) when (ConnectionFailure.IsBroken(ex))
         {
-            throw new ReadPaymentException($"The gateway disconnected {left} bytes before the end.", broken);
+            throw new ReadPaymentException($"The gateway disconnected {left} bytes before the end.", ex);
         }
     }
 

@@ -155,9 +155,9 @@ public sealed class ReadPayer
         {
             return PaymentTerms.Read(refusal.Metadata);
         }
-        catch (FormatException nonsense)
+        catch (FormatException exception)
         {
-            throw new ReadPaymentException($"The gateway's terms are invalid: {nonsense.Message}", nonsense);
+            throw new ReadPaymentException($"The gateway's terms are invalid: {exception.Message}", exception);
         }
     }
 }

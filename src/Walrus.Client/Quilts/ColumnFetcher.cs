@@ -68,7 +68,7 @@ internal sealed class ColumnFetcher(
             {
                 batch.Put(column.Value - first.Value, await fetch.ConfigureAwait(false));
             }
-            catch (Exception failure) when (failure is StorageNodeException or OperationCanceledException)
+            catch (Exception ex) when (ex is StorageNodeException or OperationCanceledException)
             {
                 missing.Enqueue(column);
             }

@@ -116,10 +116,10 @@ internal sealed class CrossingRecovery(
                 _excluded[node.NodeId] = true;
             return crossings;
         }
-        catch (StorageNodeException e)
+        catch (StorageNodeException exception)
         {
             _excluded[node.NodeId] = true;
-            reputation.Failed(node, metadata.BlobId, request.Pairs[0], axis, e);
+            reputation.Failed(node, metadata.BlobId, request.Pairs[0], axis, exception);
             throw;
         }
     }

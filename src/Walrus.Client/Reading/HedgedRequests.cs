@@ -66,9 +66,9 @@ internal sealed class HedgedRequests<T>(int needed, int parallel, TimeSpan slowA
         {
             _answers.Add(await first.ConfigureAwait(false));
         }
-        catch (StorageNodeException e)
+        catch (StorageNodeException exception)
         {
-            Failures.Add(e);
+            Failures.Add(exception);
         }
 
         SendRequests(waiting, Math.Min(parallel, needed - _answers.Count), cancellationToken);

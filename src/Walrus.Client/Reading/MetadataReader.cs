@@ -48,9 +48,9 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
             watch.Succeeded();
             return metadata;
         }
-        catch (StorageNodeException e)
+        catch (StorageNodeException exception)
         {
-            reputation.Failed(node, blob, pair: null, axis: null, e);
+            reputation.Failed(node, blob, pair: null, axis: null, exception);
             throw;
         }
     }
@@ -62,9 +62,9 @@ internal sealed class MetadataReader(StorageNodeClients clients, NodeReputation 
             // The id in the response proves nothing. The metadata must hash to the requested id.
             return VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadataWithId>(body).Metadata, parameters);
         }
-        catch (ProtocolException e)
+        catch (ProtocolException exception)
         {
-            throw new InvalidNodeAnswerException(node.Url, $"The metadata of blob {blob} is invalid: {e.Message}", e);
+            throw new InvalidNodeAnswerException(node.Url, $"The metadata of blob {blob} is invalid: {exception.Message}", exception);
         }
     }
 }

@@ -54,9 +54,9 @@ internal sealed class QuorumProbe(StorageNodeClients clients, NodeReputation rep
                 await client.GetMetadataStatusAsync(metadata.BlobId, cancellationToken).ConfigureAwait(false);
             return member.Weight;
         }
-        catch (StorageNodeException failure)
+        catch (StorageNodeException exception)
         {
-            failures.Enqueue(failure);
+            failures.Enqueue(exception);
             return 0;
         }
         catch (Exception) when (cancellationToken.IsCancellationRequested)

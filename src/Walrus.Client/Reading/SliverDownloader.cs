@@ -79,9 +79,9 @@ internal sealed class SliverDownloader(VerifiedBlobMetadata metadata, StorageNod
         {
             return [.. parse().Select(sliver => new FetchedSliver(buffer.Share(), sliver) { Node = node })];
         }
-        catch (BcsException malformed)
+        catch (BcsException exception)
         {
-            throw new InvalidNodeAnswerException(node.Url, $"The response for blob {Blob} is wrong: {malformed.Message}", malformed);
+            throw new InvalidNodeAnswerException(node.Url, $"The response for blob {Blob} is wrong: {exception.Message}", exception);
         }
     }
 }

@@ -155,9 +155,9 @@ internal sealed class SliverFetcher(
             Served.Add(node.NodeId, Sliver.BcsLength(sliver.Sliver.Data.Length));
             return sliver;
         }
-        catch (StorageNodeException e)
+        catch (StorageNodeException exception)
         {
-            reputation.Failed(node, Blob, pair, axis, e);
+            reputation.Failed(node, Blob, pair, axis, exception);
             throw;
         }
     }
@@ -213,9 +213,9 @@ internal sealed class SliverFetcher(
                 Served.Add(node.NodeId, slivers.Length * Sliver.BcsLength(metadata.SliverLength(axis)));
             return fetched;
         }
-        catch (StorageNodeException e)
+        catch (StorageNodeException exception)
         {
-            reputation.Failed(node, Blob, Parameters.PairOf(blamed, axis), axis, e);
+            reputation.Failed(node, Blob, Parameters.PairOf(blamed, axis), axis, exception);
             throw;
         }
     }

@@ -130,12 +130,12 @@ internal sealed class SliverRequests<T>(
             if (response.Count == 0)
                 Postpone(request.Node);
         }
-        catch (StorageNodeException failure)
+        catch (StorageNodeException exception)
         {
-            Failures.Add(failure);
+            Failures.Add(exception);
 
             // A node that lacks some slivers may have others. A node that is down or dishonest is not queried again.
-            if (failure is StorageNodeRefusedException { IsTransient: false })
+            if (exception is StorageNodeRefusedException { IsTransient: false })
                 Postpone(request.Node);
             else
                 RemoveSources(request.Node);

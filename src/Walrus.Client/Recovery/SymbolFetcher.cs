@@ -35,9 +35,9 @@ internal sealed class SymbolFetcher(
             watch.Succeeded();
             return symbols;
         }
-        catch (StorageNodeException e)
+        catch (StorageNodeException exception)
         {
-            reputation.Failed(node, lost.Metadata.BlobId, pair: null, lost.Axis, e);
+            reputation.Failed(node, lost.Metadata.BlobId, pair: null, lost.Axis, exception);
             throw;
         }
     }
@@ -59,10 +59,10 @@ internal sealed class SymbolFetcher(
 
             return symbols;
         }
-        catch (ProtocolException e)
+        catch (ProtocolException ex)
         {
             throw new InvalidNodeAnswerException(
-                node.Url, $"The symbols of {lost.Axis} sliver {lost.Index} of blob {lost.Metadata.BlobId} are wrong: {e.Message}", e);
+                node.Url, $"The symbols of {lost.Axis} sliver {lost.Index} of blob {lost.Metadata.BlobId} are wrong: {ex.Message}", ex);
         }
     }
 }

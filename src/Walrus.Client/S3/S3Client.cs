@@ -347,10 +347,10 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         {
             return await SendAsync(request, RequestTimeout, cancellationToken);
         }
-        catch (S3ClientException unknown) when (unknown.Code == "MethodNotAllowed")
+        catch (S3ClientException ex) when (ex.Code == "MethodNotAllowed")
         {
             const string TooOld = "This server is older than release 1.4. Its keys take only a user, one bucket and read-only.";
-            throw new S3ClientException("UpgradeIncomplete", TooOld, unknown);
+            throw new S3ClientException("UpgradeIncomplete", TooOld, ex);
         }
     }
 
@@ -417,7 +417,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         {
             await SendAsync(HttpMethod.Get, "/_walrus/health", [], cancellationToken);
         }
-        catch (S3ClientException unhealthy) when (unhealthy.Code is not null)
+        catch (S3ClientException ex) when (ex.Code is not null)
         {
             // Ignore an unhealthy status, because a server that has lost its database reports it until the server is restored.
         }
@@ -464,14 +464,14 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
                 throw new S3ClientException($"{answer.StatusCode}", "S3 did not describe the object.");
             throw ReadError(await ReadAllAsync(answer, MaxAnswerBytes, either.Token)) ?? Foreign($"HTTP {(int)answer.StatusCode}");
         }
-        catch (OperationCanceledException silence) when (!cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException ex) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new S3ClientException(code: null, $"S3 at {Origin} did not respond within {timeout.TotalSeconds} s.", silence);
+            throw new S3ClientException(code: null, $"S3 at {Origin} did not respond within {timeout.TotalSeconds} s.", ex);
         }
-        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        catch (Exception ex) when (ConnectionFailure.IsBroken(ex))
         {
-            Exception cause = broken.InnerException is HttpRequestException ? broken : broken.GetBaseException();
-            throw new S3ClientException(code: null, $"The connection to S3 at {Origin} failed: {cause.Message.TrimEnd('.')}.", broken);
+            Exception cause = ex.InnerException is HttpRequestException ? ex : ex.GetBaseException();
+            throw new S3ClientException(code: null, $"The connection to S3 at {Origin} failed: {cause.Message.TrimEnd('.')}.", ex);
         }
     }
 

@@ -43,7 +43,7 @@ public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameter
             StorageNodeClient node = nodes.For(member.Url, member.NetworkKey);
             return await node.GetBlobStatusAsync(blob, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception failed) when (failed is StorageNodeException or OperationCanceledException)
+        catch (Exception ex) when (ex is StorageNodeException or OperationCanceledException)
         {
             return null;
         }

@@ -26,10 +26,10 @@ internal static class BoundedBody
         {
             return await ReadAsync(content, limit, () => silence.CancelAfter(maxSilence), silence.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException stalled) when (silence.IsCancellationRequested)
+        catch (OperationCanceledException ex) when (silence.IsCancellationRequested)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw new IOException($"No data arrived for {maxSilence.TotalSeconds:0.###} s.", stalled);
+            throw new IOException($"No data arrived for {maxSilence.TotalSeconds:0.###} s.", ex);
         }
     }
 

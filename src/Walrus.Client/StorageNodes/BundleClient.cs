@@ -99,7 +99,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
                 _hasServed = true;
                 return answer;
             }
-            catch (StorageNodeException failure) when (MeansNoRoute(failure, hasBody))
+            catch (StorageNodeException ex) when (MeansNoRoute(ex, hasBody))
             {
                 Volatile.Write(ref _declinedAt, time.GetTimestamp());
                 return default;

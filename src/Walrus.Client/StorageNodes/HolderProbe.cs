@@ -50,7 +50,7 @@ internal sealed class HolderProbe(StorageNodeClients clients)
             await holder.Client.GetConfirmationAsync(blob, persistence, wait: TimeSpan.Zero, stop).ConfigureAwait(false);
             return holder.Shards;
         }
-        catch (Exception failure) when (failure is StorageNodeException or ProtocolException)
+        catch (Exception ex) when (ex is StorageNodeException or ProtocolException)
         {
             return 0;
         }

@@ -64,18 +64,18 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
                 throw await RefusalAsync(response, either.Token).ConfigureAwait(false);
             return await read(response, either.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (TransportFailure.Of(e, cancellationToken, deadline.Token) is { } kind)
+        catch (Exception ex) when (TransportFailure.Of(ex, cancellationToken, deadline.Token) is { } kind)
         {
             string message = kind == UnreachableKind.TimedOut
                 ? $"{method} {path} timed out after {timeout.TotalSeconds:0.###} s."
-                : e.Message;
-            throw new NodeUnreachableException(url, kind, message, e);
+                : ex.Message;
+            throw new NodeUnreachableException(url, kind, message, ex);
         }
-        catch (Exception broken) when (cancellationToken.IsCancellationRequested && ConnectionFailure.IsBroken(broken))
+        catch (Exception ex) when (cancellationToken.IsCancellationRequested && ConnectionFailure.IsBroken(ex))
         {
             // The connection failed just as the caller cancelled. HttpClient does not always report that as a cancellation.
             // This catch clause must come second. Otherwise, a cancellation between the two filters would match neither clause.
-            throw new OperationCanceledException(broken.Message, broken, cancellationToken);
+            throw new OperationCanceledException(ex.Message, ex, cancellationToken);
         }
         finally
         {
@@ -127,10 +127,10 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
             using JsonDocument document = JsonDocument.Parse(body.Memory);
             return read(document.RootElement.Member("success").Member("data"));
         }
-        catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
+        catch (Exception ex) when (ex is JsonException or FormatException or InvalidOperationException)
         {
             // InvalidOperationException is thrown for a JSON string that is not valid UTF-8.
-            throw new InvalidNodeAnswerException(url, $"The response is not the expected JSON: {e.Message}", e);
+            throw new InvalidNodeAnswerException(url, $"The response is not the expected JSON: {ex.Message}", ex);
         }
     }
 }

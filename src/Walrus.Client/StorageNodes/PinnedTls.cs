@@ -36,11 +36,11 @@ internal sealed class PinnedTls(ReadOnlyMemory<byte> networkKey, Action<string>?
             Volatile.Write(ref _hasWarned, 0);
             return secured;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             await secured.DisposeAsync().ConfigureAwait(false);
-            if (failure is AuthenticationException)
-                throw Refuse(server, shown, failure);
+            if (exception is AuthenticationException)
+                throw Refuse(server, shown, exception);
             throw;
         }
     }

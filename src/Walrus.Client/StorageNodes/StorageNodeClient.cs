@@ -232,9 +232,9 @@ public sealed class StorageNodeClient
         {
             return await slivers.MoveNextAsync().ConfigureAwait(false);
         }
-        catch (ProtocolException malformed)
+        catch (ProtocolException exception)
         {
-            throw new InvalidNodeAnswerException(Url, $"The slivers of the shard do not decode: {malformed.Message}", malformed);
+            throw new InvalidNodeAnswerException(Url, $"The slivers of the shard do not decode: {exception.Message}", exception);
         }
     }
 
@@ -251,9 +251,9 @@ public sealed class StorageNodeClient
         {
             return ShardAnswers.FromBytes(shard, _parameters.Shards, answers.Memory.Span);
         }
-        catch (BcsException malformed)
+        catch (BcsException exception)
         {
-            throw new InvalidNodeAnswerException(Url, $"The challenge answers are malformed: {malformed.Message}");
+            throw new InvalidNodeAnswerException(Url, $"The challenge answers are malformed: {exception.Message}");
         }
     }
 

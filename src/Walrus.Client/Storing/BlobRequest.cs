@@ -35,11 +35,11 @@ internal static class BlobRequest
         {
             throw new IOException(unreadable.Message, unreadable);
         }
-        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        catch (Exception ex) when (ConnectionFailure.IsBroken(ex))
         {
             throw content is { HasStarted: true }
-                ? new StoreInterruptedException(http.BaseAddress, broken)
-                : new GatewayUnreachableException(http.BaseAddress, broken);
+                ? new StoreInterruptedException(http.BaseAddress, ex)
+                : new GatewayUnreachableException(http.BaseAddress, ex);
         }
     }
 
@@ -95,9 +95,9 @@ internal sealed class BlobContent(IBlobSource blob, IProgress<long>? progress, l
         {
             blob.Read(offset, part);
         }
-        catch (IOException unreadable)
+        catch (IOException exception)
         {
-            Unreadable = unreadable;
+            Unreadable = exception;
             throw;
         }
     }

@@ -55,7 +55,7 @@ public sealed class PublisherClient(HttpClient http)
             return await BlobRequest.SendAsync(http, request, static (answer, body) => Read(answer.StatusCode, body), cancellationToken)
                 .ConfigureAwait(false);
         }
-        catch (StoreRefusedException refused) when ((int)refused.Code is >= 400 and < 500)
+        catch (StoreRefusedException ex) when ((int)ex.Code is >= 400 and < 500)
         {
             upload.UncertainAttempts--;
             throw;
@@ -123,9 +123,9 @@ public sealed class PublisherClient(HttpClient http)
             bool isNumber = long.TryParse(values.First(), NumberStyles.None, CultureInfo.InvariantCulture, out long offset);
             return isNumber && offset <= upload.Blob.Length ? offset : null;
         }
-        catch (Exception broken) when (ConnectionFailure.IsBroken(broken))
+        catch (Exception ex) when (ConnectionFailure.IsBroken(ex))
         {
-            throw new GatewayUnreachableException(http.BaseAddress, broken);
+            throw new GatewayUnreachableException(http.BaseAddress, ex);
         }
     }
 
@@ -165,7 +165,7 @@ public sealed class PublisherClient(HttpClient http)
             using JsonDocument json = JsonDocument.Parse(body);
             return ToReceipt(code, json.RootElement.Clone());
         }
-        catch (Exception nonsense) when (nonsense is JsonException or FormatException or InvalidOperationException)
+        catch (Exception ex) when (ex is JsonException or FormatException or InvalidOperationException)
         {
             throw BlobRequest.Refusal(code, body);
         }

@@ -28,9 +28,9 @@ public sealed class RelayClient(HttpClient http)
                 ? Read(answer.StatusCode, body, static json => json.ValueKind == JsonValueKind.String)
                 : throw BlobRequest.Refusal(answer.StatusCode, body);
         }
-        catch (Exception unreachable) when (ConnectionFailure.IsBrokenOrTimedOut(unreachable, cancellation))
+        catch (Exception ex) when (ConnectionFailure.IsBrokenOrTimedOut(ex, cancellation))
         {
-            throw new GatewayUnreachableException(http.BaseAddress, unreachable);
+            throw new GatewayUnreachableException(http.BaseAddress, ex);
         }
     }
 
@@ -64,9 +64,9 @@ public sealed class RelayClient(HttpClient http)
             using JsonDocument json = JsonDocument.Parse(body);
             return read(json.RootElement);
         }
-        catch (Exception nonsense) when (nonsense is JsonException or FormatException or InvalidOperationException or ProtocolException)
+        catch (Exception ex) when (ex is JsonException or FormatException or InvalidOperationException or ProtocolException)
         {
-            throw new StoreRefusedException(code, null, null, $"The relay's response is malformed: {nonsense.Message}");
+            throw new StoreRefusedException(code, null, null, $"The relay's response is malformed: {ex.Message}");
         }
     }
 

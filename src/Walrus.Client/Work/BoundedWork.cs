@@ -46,10 +46,10 @@ public sealed class BoundedWork : IDisposable
                 : Task.Factory.StartNew(() => RunInSlot(work), cancellation, Options, _workers);
             return await running.ConfigureAwait(false);
         }
-        catch (AggregateException e)
+        catch (AggregateException exception)
         {
             // Parallel work can fail on several threads. Rethrow the first failure, which is the cause.
-            ExceptionDispatchInfo.Throw(e.Flatten().InnerExceptions[0]);
+            ExceptionDispatchInfo.Throw(exception.Flatten().InnerExceptions[0]);
             throw;
         }
     }

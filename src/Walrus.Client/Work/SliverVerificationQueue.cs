@@ -44,9 +44,9 @@ public sealed class SliverVerificationQueue(VerifiedBlobMetadata metadata, Bound
             {
                 await work.RunAsync(() => Verify(batch), CancellationToken.None).ConfigureAwait(false);
             }
-            catch (Exception e)
+            catch (Exception exception)
             {
-                batch.ForEach(entry => entry.Fault.TrySetException(e));
+                batch.ForEach(entry => entry.Fault.TrySetException(exception));
             }
         }
     }

@@ -148,9 +148,9 @@ public sealed class BlobUploader(
         {
             return await UploadAsync(blob, committee, persistence, limit, settings, cancellationToken).ConfigureAwait(false);
         }
-        catch (InsufficientConfirmationsException failure)
+        catch (InsufficientConfirmationsException exception)
         {
-            foreach (NodeUploadResult node in failure.Nodes.Where(static node => node.State == NodeUploadState.Failed))
+            foreach (NodeUploadResult node in exception.Nodes.Where(static node => node.State == NodeUploadState.Failed))
                 clients.For(node.Member).Uploads.RecordOutage(node.Failure!.Message);
             throw;
         }

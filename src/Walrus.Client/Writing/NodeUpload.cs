@@ -80,7 +80,7 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
         {
             return await ConfirmAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (StorageNodeRefusedException refused) when (refused.Reason == StorageNodeReason.MissingSlivers)
+        catch (StorageNodeRefusedException ex) when (ex.Reason == StorageNodeReason.MissingSlivers)
         {
             _lacking = await FindLackingAsync(cancellationToken).ConfigureAwait(false);
             return null;
@@ -149,7 +149,7 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
             MemoryLease lease = await budget.TakeAsync(body.Sum(static piece => piece.Length), timeout, stop).ConfigureAwait(false);
             return await StoreAsync(lease).WaitAsync(timeout, job.Time, stop).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is TimeoutException or MemoryBudgetException)
+        catch (Exception ex) when (ex is TimeoutException or MemoryBudgetException)
         {
             return null;
         }
@@ -235,8 +235,8 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
             {
                 return await RetryAsync(request, cancellationToken).ConfigureAwait(false);
             }
-            catch (StorageNodeException e)
-                when (UploadFailure.IsUnregistered(e) && job.Time.GetElapsedTime(start) < job.Options.RegistrationWait)
+            catch (StorageNodeException ex)
+                when (UploadFailure.IsUnregistered(ex) && job.Time.GetElapsedTime(start) < job.Options.RegistrationWait)
             {
                 await backoff.PauseAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -252,7 +252,7 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
             {
                 return await request(cancellationToken).ConfigureAwait(false);
             }
-            catch (StorageNodeException e) when (attempt < job.Options.Attempts && UploadFailure.IsTransient(e))
+            catch (StorageNodeException ex) when (attempt < job.Options.Attempts && UploadFailure.IsTransient(ex))
             {
                 await backoff.PauseAsync(cancellationToken).ConfigureAwait(false);
             }

@@ -86,9 +86,9 @@ internal sealed class RunningUpload : IAsyncDisposable
             // The upload ended before this node finished, so its result remains Unfinished.
         }
         // Any failure that is not the node's fault ends the upload.
-        catch (Exception e)
+        catch (Exception exception)
         {
-            _quorum.Break(e);
+            _quorum.Break(exception);
         }
     }
 
@@ -106,14 +106,14 @@ internal sealed class RunningUpload : IAsyncDisposable
             _quorum.Confirm(member, confirmation);
             return true;
         }
-        catch (Exception e) when (e is StorageNodeException or ProtocolException and not BlobTooLargeException)
+        catch (Exception ex) when (ex is StorageNodeException or ProtocolException and not BlobTooLargeException)
         {
             // Without a span of our own, the current one is the caller's, and one node's failure does not fail the upload.
             if (Activity.Current is { } span && span.Source == WalrusTelemetry.Activities)
-                span.SetStatus(ActivityStatusCode.Error, e.Message);
+                span.SetStatus(ActivityStatusCode.Error, ex.Message);
             _encoding.StopWaitingFor(member);
-            _quorum.Fail(member, e);
-            return !UploadFailure.MayRecover(e);
+            _quorum.Fail(member, ex);
+            return !UploadFailure.MayRecover(ex);
         }
         finally
         {

@@ -154,9 +154,9 @@ internal sealed class SharedEncoding(
             }
         }
         // Any failure is passed on to the consumers that are waiting for slivers.
-        catch (Exception e)
+        catch (Exception exception)
         {
-            failure = e;
+            failure = exception;
         }
 
         foreach (SliverConsumer consumer in consumers)

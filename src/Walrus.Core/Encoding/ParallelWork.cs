@@ -62,9 +62,9 @@ internal static class ParallelWork
         {
             Parallel.For(0, threads, parallel, _ => workOff());
         }
-        catch (AggregateException several)
+        catch (AggregateException exception)
         {
-            ExceptionDispatchInfo.Throw(several.InnerExceptions[0]);
+            ExceptionDispatchInfo.Throw(exception.InnerExceptions[0]);
         }
     }
 }

@@ -76,7 +76,7 @@ internal static class PortableFile
                 change();
                 return;
             }
-            catch (Exception failure) when (milliseconds <= MaxPauseMilliseconds && MayBeInUse(failure))
+            catch (Exception ex) when (milliseconds <= MaxPauseMilliseconds && MayBeInUse(ex))
             {
                 pause(milliseconds);
             }

@@ -34,9 +34,9 @@ public class IdJsonConverter<T> : JsonConverter<T> where T : struct, IParsable<T
         {
             return T.Parse(text, CultureInfo.InvariantCulture);
         }
-        catch (FormatException invalid)
+        catch (FormatException exception)
         {
-            throw new JsonException(invalid.Message, invalid);
+            throw new JsonException(exception.Message, exception);
         }
     }
 }

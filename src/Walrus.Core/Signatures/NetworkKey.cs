@@ -56,7 +56,7 @@ public sealed class NetworkKey
             key.ImportFromPem(pem);
             return new NetworkKey(key);
         }
-        catch (Exception invalid) when (invalid is ArgumentException or CryptographicException)
+        catch (Exception ex) when (ex is ArgumentException or CryptographicException)
         {
             throw new InvalidKeyException("Expected an unencrypted private P-256 key in PEM format.");
         }

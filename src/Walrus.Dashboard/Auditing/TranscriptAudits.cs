@@ -56,9 +56,9 @@ public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
                 ? new TranscriptVerdict(null, stranger)
                 : new TranscriptVerdict(ChallengeAudit.Verify(transcript), null);
         }
-        catch (Exception wrong) when (wrong is ChallengeAuditException or JsonException)
+        catch (Exception ex) when (ex is ChallengeAuditException or JsonException)
         {
-            return new TranscriptVerdict(null, wrong.Message);
+            return new TranscriptVerdict(null, ex.Message);
         }
     }
 

@@ -186,7 +186,7 @@ internal sealed class BucketClient(S3Client s3, string name)
         {
             return await reading;
         }
-        catch (S3ClientException missing) when (missing.Code is "NoSuchBucketPolicy" or "NoSuchCORSConfiguration"
+        catch (S3ClientException ex) when (ex.Code is "NoSuchBucketPolicy" or "NoSuchCORSConfiguration"
             or "NoSuchLifecycleConfiguration" or "ObjectLockConfigurationNotFoundError")
         {
             return null;

@@ -49,9 +49,9 @@ public abstract class S3Component : ComponentBase, IDisposable
             await work(_leaving.Token);
             Error = null;
         }
-        catch (S3ClientException failure)
+        catch (S3ClientException exception)
         {
-            Error = ConnectionFailure.WithAdvice(failure.Message, failure);
+            Error = ConnectionFailure.WithAdvice(exception.Message, exception);
         }
         catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
         {
@@ -73,7 +73,7 @@ public abstract class S3Component : ComponentBase, IDisposable
             if (!_leaving.IsCancellationRequested)
                 await module.InvokeVoidAsync(function, arguments);
         }
-        catch (Exception left) when (left is JSDisconnectedException or ObjectDisposedException)
+        catch (Exception ex) when (ex is JSDisconnectedException or ObjectDisposedException)
         {
             // Ignore the failure, because the viewer has left the page.
         }

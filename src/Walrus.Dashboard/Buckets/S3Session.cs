@@ -74,9 +74,9 @@ internal sealed class S3SignIns(DashboardOptions options) : IDisposable
             using HttpResponseMessage answer = await http.SendAsync(request, cancellationToken);
             return answer.IsSuccessStatusCode;
         }
-        catch (Exception broken) when (ConnectionFailure.IsBrokenOrTimedOut(broken, cancellationToken))
+        catch (Exception ex) when (ConnectionFailure.IsBrokenOrTimedOut(ex, cancellationToken))
         {
-            throw new S3ClientException(code: null, $"S3 did not say whether the file is public: {broken.Message}", broken);
+            throw new S3ClientException(code: null, $"S3 did not say whether the file is public: {ex.Message}", ex);
         }
     }
 

@@ -40,9 +40,9 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
             long shown = Math.Min(metadata.UnencodedLength, MostShown);
             return BlobInsight.Of(await ReadAsync(metadata, shown, cancellation), metadata.UnencodedLength);
         }
-        catch (Exception refusal) when (IsRefusal(refusal))
+        catch (Exception ex) when (IsRefusal(ex))
         {
-            return new BlobInsight.Nothing(refusal.Message);
+            return new BlobInsight.Nothing(ex.Message);
         }
     }
 
@@ -57,7 +57,7 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
             QuiltReader quilt = new(metadata);
             return quilt.ReadPatch(patch.Columns, [.. patch.Columns.Slivers.Select(column => quilt.ReadColumn(bytes, column))]).ToArray();
         }
-        catch (Exception refusal) when (IsRefusal(refusal) || refusal is InvalidQuiltException)
+        catch (Exception ex) when (IsRefusal(ex) || ex is InvalidQuiltException)
         {
             return null;
         }
@@ -79,9 +79,9 @@ public sealed class BlobContents(LedgerReplica replica, ReadingCommittees commit
             FolderEntry[] entries = await collection.ListAsync(folder, from, cancellationToken).Take(count).ToArrayAsync(cancellationToken);
             return new CollectionFolder(collection, entries);
         }
-        catch (Exception refusal) when (IsRefusal(refusal) || refusal is InvalidManifestException)
+        catch (Exception ex) when (IsRefusal(ex) || ex is InvalidManifestException)
         {
-            return new CollectionFolder(null, [], refusal.Message);
+            return new CollectionFolder(null, [], ex.Message);
         }
     }
 

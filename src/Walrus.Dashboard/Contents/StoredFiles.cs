@@ -116,8 +116,8 @@ public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingC
                 await reader.ReadMetadataAsync(quilt, committee, cancellationToken), committee, cancellationToken);
             return _files[quilt] = [.. listing.Index.Patches.Select(static patch => patch.Identifier.Visible())];
         }
-        catch (Exception refusal)
-            when (refusal is BlobUnavailableException or InconsistentBlobException or InvalidQuiltException or MemoryBudgetException)
+        catch (Exception ex)
+            when (ex is BlobUnavailableException or InconsistentBlobException or InvalidQuiltException or MemoryBudgetException)
         {
             // List the blob without its files. The failure is not cached, because the nodes may be back next time.
             return [];

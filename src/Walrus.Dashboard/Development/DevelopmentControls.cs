@@ -47,11 +47,11 @@ public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
             await control();
             return null;
         }
-        catch (Exception refusal) when (refusal is NotSupportedException or TimeoutException or LedgerRefusedException or IOException)
+        catch (Exception ex) when (ex is NotSupportedException or TimeoutException or LedgerRefusedException or IOException)
         {
-            return refusal.Message;
+            return ex.Message;
         }
-        catch (Exception lost) when (lost is NodeUnavailableException || LostActor.IsLost(lost))
+        catch (Exception ex) when (ex is NodeUnavailableException || LostActor.IsLost(ex))
         {
             return "This node's process is not running.";
         }

@@ -73,7 +73,7 @@ public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, Led
             BlockHeader? header = replica.Headers.Find(height) ?? (await archive.FindAsync(height, cancellation))?.Header;
             return header is null ? null : Views.Words.At(header.TimestampMs);
         }
-        catch (Exception unknown) when (unknown is EventsNotKeptException or EventsUnreadableException)
+        catch (Exception ex) when (ex is EventsNotKeptException or EventsUnreadableException)
         {
             return null;
         }

@@ -47,9 +47,9 @@ internal sealed partial class OpenIdProvider(
         {
             await RedirectAsync(http, target);
         }
-        catch (Exception failure) when (!http.RequestAborted.IsCancellationRequested)
+        catch (Exception ex) when (!http.RequestAborted.IsCancellationRequested)
         {
-            Fail(http, failure, target);
+            Fail(http, ex, target);
         }
     }
 
@@ -110,9 +110,9 @@ internal sealed partial class OpenIdProvider(
         {
             await SendAsync();
         }
-        catch (Exception refusal) when (http.Items.ContainsKey(HasPushed) && !http.RequestAborted.IsCancellationRequested)
+        catch (Exception ex) when (http.Items.ContainsKey(HasPushed) && !http.RequestAborted.IsCancellationRequested)
         {
-            Log.PushRefused(logger, Describe(refusal));
+            Log.PushRefused(logger, Describe(ex));
             http.Response.Headers.SetCookie = default;
             await SendAsync();
         }
@@ -149,9 +149,9 @@ internal sealed partial class OpenIdProvider(
             await UserInfo.AddClaimsAsync(handlers.Get(Scheme), user, $"{http.Items[AccessToken]}", http.RequestAborted);
             Admit(ticket);
         }
-        catch (Exception failure) when (!http.RequestAborted.IsCancellationRequested)
+        catch (Exception ex) when (!http.RequestAborted.IsCancellationRequested)
         {
-            Fail(http, failure, ticket.ReturnUri);
+            Fail(http, ex, ticket.ReturnUri);
             ticket.HandleResponse();
         }
     }
@@ -184,9 +184,9 @@ internal sealed partial class OpenIdProvider(
             OpenIdConnectConfiguration found = await handlers.Get(Scheme).ConfigurationManager!.GetConfigurationAsync(cancellationToken);
             return string.IsNullOrEmpty(found.AuthorizationEndpoint) ? "its configuration has no authorization endpoint." : null;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"{Describe(failure).TrimEnd('.')}.";
+            return $"{Describe(ex).TrimEnd('.')}.";
         }
     }
 

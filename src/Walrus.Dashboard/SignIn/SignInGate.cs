@@ -207,7 +207,7 @@ internal sealed class SignInGate(SignInOptions options, bool guardsMetrics)
         {
             return request.HasFormContentType ? (await request.ReadFormAsync())[name].ToString().Trim() : "";
         }
-        catch (Exception malformed) when (malformed is InvalidDataException or IOException)
+        catch (Exception ex) when (ex is InvalidDataException or IOException)
         {
             return "";
         }

@@ -149,11 +149,11 @@ public sealed partial class NetworkWatch(
                 _first.TrySetResult(_current);
                 Board?.Report(Failing, null);
             }
-            catch (Exception failure) when (!_ending.IsCancellationRequested)
+            catch (Exception ex) when (!_ending.IsCancellationRequested)
             {
                 // The next round may succeed. Until then, keep the last view but remove the parts that are no longer being checked.
-                LogFailure(logger, failure);
-                Board?.Report(Failing, $"The dashboard cannot query the network, and shows stale data: {failure.Message}");
+                LogFailure(logger, ex);
+                Board?.Report(Failing, $"The dashboard cannot query the network, and shows stale data: {ex.Message}");
                 if (_current is { } last)
                     _current = new NetworkView(last.Moment with { Nodes = null, Trouble = Stale });
             }

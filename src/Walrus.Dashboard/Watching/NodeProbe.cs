@@ -92,8 +92,8 @@ public sealed class NodeProbe(
             Task<ScrubState> scrub = grains.GetGrain<INodeControlGrain>(member.Name).ReadScrubAsync();
             return new NodeSign(Answers: true, await report.WaitAsync(cancellationToken), await scrub.WaitAsync(cancellationToken));
         }
-        catch (Exception unknown)
-            when (unknown is NodeUnavailableException or NotSupportedException or OperationCanceledException || LostActor.IsLost(unknown))
+        catch (Exception ex)
+            when (ex is NodeUnavailableException or NotSupportedException or OperationCanceledException || LostActor.IsLost(ex))
         {
             // The node is stopping, or is too busy to report in time.
             return new NodeSign(Answers: true);

@@ -39,9 +39,9 @@ internal sealed partial class NodeSampler(INodeProbe probe, NetworkClock clock, 
             if (clock.Underlying.GetElapsedTime(_last.Taken) >= MaxAge)
                 Observe(await probe.AskAsync(cancellationToken));
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            LogFailure(logger, failure);
+            LogFailure(logger, ex);
             Observe(signs: null);
         }
 

@@ -30,11 +30,11 @@ internal sealed class LogReader(Chain chain, EvmAddress contract, Bytes32[][] to
                     (_range, _successes) = (Math.Min(2 * _range, LongestRange), 0);
                 return (logs, from + length - 1);
             }
-            catch (ChainException failure) when (length > 1 && failure is not RateLimitException)
+            catch (ChainException ex) when (length > 1 && ex is not RateLimitException)
             {
                 (_range, _successes) = (length / 2, 0);
                 // The request may have failed because the range was too large, but an unreachable server should cause only one timeout.
-                if (failure is ChainUnreachableException)
+                if (ex is ChainUnreachableException)
                     throw;
             }
         }

@@ -52,10 +52,10 @@ internal sealed class RpcClient : IDisposable
                 ? throw ToException(method, error)
                 : read(answer.RootElement.GetProperty("result"));
         }
-        catch (Exception malformed)
-            when (malformed is JsonException or FormatException or OverflowException or InvalidOperationException or KeyNotFoundException)
+        catch (Exception ex)
+            when (ex is JsonException or FormatException or OverflowException or InvalidOperationException or KeyNotFoundException)
         {
-            throw new ChainUnreachableException($"The chain at {Name} gave no valid response to {method} (HTTP {status}).", malformed);
+            throw new ChainUnreachableException($"The chain at {Name} gave no valid response to {method} (HTTP {status}).", ex);
         }
     }
 
@@ -69,17 +69,17 @@ internal sealed class RpcClient : IDisposable
             using HttpResponseMessage response = await _http.PostAsync(_url, content, cancellationToken);
             return ((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellationToken));
         }
-        catch (HttpRequestException broken) when (mayRepeat && broken.InnerException is IOException)
+        catch (HttpRequestException ex) when (mayRepeat && ex.InnerException is IOException)
         {
             // The server may close an idle connection just as the client reuses it.
             return await PostAsync(json, mayRepeat: false, cancellationToken);
         }
-        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
+        catch (Exception ex) when (ConnectionFailure.IsBrokenOrTimedOut(ex, cancellationToken))
         {
-            string cause = failure is OperationCanceledException
+            string cause = ex is OperationCanceledException
                 ? $"no response within {_http.Timeout.TotalSeconds:0.#} s"
-                : ConnectionFailure.Describe(failure).TrimEnd('.');
-            throw new ChainUnreachableException($"The chain at {Name} cannot be reached: {cause}.", failure);
+                : ConnectionFailure.Describe(ex).TrimEnd('.');
+            throw new ChainUnreachableException($"The chain at {Name} cannot be reached: {cause}.", ex);
         }
     }
 

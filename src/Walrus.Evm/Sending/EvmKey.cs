@@ -37,9 +37,9 @@ internal sealed class EvmKey
             return Find(TextFile.Read(file))
                 ?? throw new InvalidDataException($"'{file}' holds no private key: {Digits} hexadecimal digits, with or without 0x.");
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new InvalidDataException($"The key cannot be read: {failure.Message}", failure);
+            throw new InvalidDataException($"The key cannot be read: {ex.Message}", ex);
         }
     }
 

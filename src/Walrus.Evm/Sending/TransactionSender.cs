@@ -156,13 +156,13 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
             await chain.SendAsync(signed, cancellationToken);
             return null;
         }
-        catch (ChainException failure)
+        catch (ChainException exception)
         {
-            bool isRefusal = failure is RpcException
-                && Refusals.Any(words => failure.Message.Contains(words, StringComparison.OrdinalIgnoreCase));
+            bool isRefusal = exception is RpcException
+                && Refusals.Any(words => exception.Message.Contains(words, StringComparison.OrdinalIgnoreCase));
             if (isRefusal && await OrNullAsync(ReadNonceAsync()) <= turn.Nonce)
                 throw;
-            return failure.Message;
+            return exception.Message;
         }
 
         async Task<ulong?> ReadNonceAsync() => await chain.GetNonceAsync(key.Address, Chain.Pending, cancellationToken);
@@ -186,9 +186,9 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
             {
                 sent(await SendAsync(turn, call, budget: null, cancellationToken));
             }
-            catch (ChainException refused)
+            catch (ChainException exception)
             {
-                error ??= refused.Message;
+                error ??= exception.Message;
             }
         }
     }
@@ -225,11 +225,11 @@ internal sealed class TransactionSender(Chain chain, ulong chainId, EvmKey key, 
             ulong gas = await chain.EstimateGasAsync(key.Address, call, block, cancellationToken);
             return gas + gas / 10;
         }
-        catch (RpcException refused) when (refused.Revert is { } data)
+        catch (RpcException ex) when (ex.Revert is { } data)
         {
             string message = $"The contract refuses {call.Name}: {CompiledContract.ExplainRevert(data)}.";
             bool isAhead = data.AsSpan().StartsWith(AbiValue.Call("DatedAhead(uint64)"));
-            throw isAhead ? new IdleChainException(message, refused) : new ChainException(message, refused);
+            throw isAhead ? new IdleChainException(message, ex) : new ChainException(message, ex);
         }
         catch (RpcException) when (block == Chain.Pending)
         {

@@ -109,9 +109,9 @@ internal sealed class AdminEndpoints(
             else
                 await http.ErrorAsync(ErrorStatus.FailedPrecondition, "LEDGER_NOT_AHEAD", "the ledger's time is not ahead of the clock");
         }
-        catch (NotSupportedException elsewhere)
+        catch (NotSupportedException exception)
         {
-            await http.ErrorAsync(ErrorStatus.FailedPrecondition, "LEDGER_ELSEWHERE", elsewhere.Message);
+            await http.ErrorAsync(ErrorStatus.FailedPrecondition, "LEDGER_ELSEWHERE", exception.Message);
         }
     }
 

@@ -133,7 +133,7 @@ internal sealed class Aggregator(
         {
             return await ask(committee);
         }
-        catch (BlobUnavailableException refused) when (IsBlocked(refused, committee))
+        catch (BlobUnavailableException ex) when (IsBlocked(ex, committee))
         {
             throw Refusals.Blocked(blob);
         }

@@ -75,14 +75,14 @@ internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions optio
             payments.KeepFromSharedCaches(http);
             await read();
         }
-        catch (Exception broken) when (http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
+        catch (Exception ex) when (http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
             // Once the response has started, aborting the connection is the only way to signal that it is incomplete.
-            Log.BrokenOff(logger, http.Request.Path, broken);
+            Log.BrokenOff(logger, http.Request.Path, ex);
             RequestTally.RecordAborted(http);
             http.Abort();
         }
-        catch (Exception failure) when (RefusalFor(failure) is { } refusal)
+        catch (Exception ex) when (RefusalFor(ex) is { } refusal)
         {
             http.Response.Clear();
             await http.RefuseAsync(refusal);

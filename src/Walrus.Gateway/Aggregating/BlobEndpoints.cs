@@ -106,9 +106,9 @@ internal sealed class StreamEndpoint(Aggregator aggregator, BlobDelivery deliver
             VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, http.RequestAborted);
             await delivery.SendAsync(http, metadata, null, ConsistencyCheck.Skip, () => Announce(http, metadata), pass);
         }
-        catch (BlobUnavailableException missing) when (!http.Response.HasStarted)
+        catch (BlobUnavailableException ex) when (!http.Response.HasStarted)
         {
-            throw new RefusalException(ErrorStatus.Internal, "SLIVER_RETRIEVAL_FAILED", missing.Message);
+            throw new RefusalException(ErrorStatus.Internal, "SLIVER_RETRIEVAL_FAILED", ex.Message);
         }
     }
 

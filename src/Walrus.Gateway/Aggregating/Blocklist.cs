@@ -86,9 +86,9 @@ public sealed partial class Blocklist
         {
             return Parse(_path, _hosts);
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            return ([], unreadable.Message.TrimEnd('.'));
+            return ([], ex.Message.TrimEnd('.'));
         }
     }
 
@@ -143,7 +143,7 @@ public sealed partial class Blocklist
                 FileSystemInfo? target = named.LinkTarget is null ? named : named.ResolveLinkTarget(returnFinalTarget: true);
                 return target is FileInfo { Exists: true } file ? new Stamp(file.LastWriteTimeUtc, file.Length) : default;
             }
-            catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+            catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
             {
                 // Reading the file will also fail, and that failure reports the cause.
                 return default;

@@ -89,9 +89,9 @@ internal sealed class QuiltEndpoints(Aggregator aggregator, ReadPayments payment
         {
             return await aggregator.OpenFileAsync(quilt, columns, isPart, cancellationToken);
         }
-        catch (InvalidQuiltException nothing)
+        catch (InvalidQuiltException exception)
         {
-            throw NoPatch(nothing.Message);
+            throw NoPatch(exception.Message);
         }
     }
 

@@ -36,13 +36,13 @@ public sealed class TokenKey
                 throw new FormatException("Any client could sign with an empty key.");
             return new TokenKey(algorithm, isShared ? Shared(HashOf(algorithm), key) : Public(algorithm, key));
         }
-        catch (Exception unusable) when (unusable is FormatException or CryptographicException)
+        catch (Exception ex) when (ex is FormatException or CryptographicException)
         {
             throw new FormatException(
                 isShared
                     ? "expected a string, or 0x and hexadecimal digits"
                     : $"expected the hexadecimal digits of a DER public key for {algorithm}",
-                unusable);
+                ex);
         }
     }
 

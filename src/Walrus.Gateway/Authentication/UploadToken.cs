@@ -77,7 +77,7 @@ internal sealed record UploadToken
             JsonDocument json = JsonDocument.Parse(Base64Url.DecodeFromChars(part));
             return json.RootElement.ValueKind == JsonValueKind.Object ? json : throw new FormatException();
         }
-        catch (Exception malformed) when (malformed is JsonException or FormatException)
+        catch (Exception ex) when (ex is JsonException or FormatException)
         {
             throw Invalid("the token is not a JWT");
         }

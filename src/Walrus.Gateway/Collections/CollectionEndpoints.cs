@@ -86,12 +86,12 @@ internal sealed class CollectionEndpoints
         {
             await ServeOriginAsync(http, pass);
         }
-        catch (RefusalException refusal) when (!http.Response.HasStarted && http.Request.AcceptsHtml())
+        catch (RefusalException ex) when (!http.Response.HasStarted && http.Request.AcceptsHtml())
         {
             // Send an error page to any client that accepts HTML, because crawlers and link previews do not mark their requests as
             // navigations.
             http.Response.Clear();
-            await http.ErrorPageAsync(refusal.StatusCode, refusal.Message, refusal.Reason);
+            await http.ErrorPageAsync(ex.StatusCode, ex.Message, ex.Reason);
         }
     });
 
@@ -173,7 +173,7 @@ internal sealed class CollectionEndpoints
         {
             return await ResolveAsync(visit);
         }
-        catch (RefusalException gone) when (gone.StatusCode == StatusCodes.Status404NotFound && visit.Site is not null)
+        catch (RefusalException ex) when (ex.StatusCode == StatusCodes.Status404NotFound && visit.Site is not null)
         {
             return null;
         }

@@ -32,7 +32,7 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
         {
             await aggregator.RequireCertifiedAsync(id, cancellationToken);
         }
-        catch (RefusalException missing) when (missing.Reason == "BLOB_NOT_FOUND")
+        catch (RefusalException ex) when (ex.Reason == "BLOB_NOT_FOUND")
         {
             throw new RefusalException(ErrorStatus.NotFound, "COLLECTION_NOT_FOUND", $"the collection {id} is unknown, expired or deleted");
         }

@@ -73,7 +73,7 @@ internal sealed class UnreadableBlobs(LedgerReplica replica, ReadingCommittees c
             SliverPairIndex pair = parameters.PairOf(member.Shards[0], blob);
             return await clients.For(member).GetSliverStatusAsync(blob, pair, Axis.Primary, stop) == StoredStatus.Stored;
         }
-        catch (Exception failure) when (failure is StorageNodeException or ProtocolException || stop.IsCancellationRequested)
+        catch (Exception ex) when (ex is StorageNodeException or ProtocolException || stop.IsCancellationRequested)
         {
             return false;
         }

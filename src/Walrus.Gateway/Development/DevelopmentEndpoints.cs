@@ -107,9 +107,9 @@ internal sealed class DevelopmentEndpoints(
                 .SubmitAsync(new TransactionBuilder().Add(new TransferWal(address, amount)), http.RequestAborted);
             await http.RecordAsync(new FaucetBody(effects.Digest.ToString()));
         }
-        catch (LedgerRefusedException refused)
+        catch (LedgerRefusedException exception)
         {
-            await http.ErrorAsync(refused.ToEnvelope() with { Message = refused.Message });
+            await http.ErrorAsync(exception.ToEnvelope() with { Message = exception.Message });
         }
     }
 
@@ -142,9 +142,9 @@ internal sealed class DevelopmentEndpoints(
         {
             return await JsonDocument.ParseAsync(http.Request.Body, default, http.RequestAborted);
         }
-        catch (JsonException malformed)
+        catch (JsonException exception)
         {
-            throw RefusalException.Malformed(malformed.Message);
+            throw RefusalException.Malformed(exception.Message);
         }
     }
 }

@@ -28,9 +28,9 @@ internal static class NodeControlResponses
                 await http.ErrorAsync(
                     ErrorStatus.NotFound, "NODE_NOT_FOUND", $"there is no node {index} in this network", ErrorDomains.Ledger);
         }
-        catch (NotSupportedException unfit)
+        catch (NotSupportedException exception)
         {
-            await http.ErrorAsync(ErrorStatus.FailedPrecondition, refusal, unfit.Message, ErrorDomains.Ledger);
+            await http.ErrorAsync(ErrorStatus.FailedPrecondition, refusal, exception.Message, ErrorDomains.Ledger);
         }
     }
 

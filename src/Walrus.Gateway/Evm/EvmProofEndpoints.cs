@@ -106,13 +106,13 @@ internal sealed class EvmProofEndpoints(
         {
             return await prover.ProveAsync(tree, AdmitAsync, cancellationToken);
         }
-        catch (BlobNotPermanentException missing)
+        catch (BlobNotPermanentException exception)
         {
-            throw Refusals.Ledger(ErrorStatus.NotFound, "BLOB_NOT_PERMANENT", missing.Message);
+            throw Refusals.Ledger(ErrorStatus.NotFound, "BLOB_NOT_PERMANENT", exception.Message);
         }
-        catch (ProofUnavailableException unavailable)
+        catch (ProofUnavailableException exception)
         {
-            throw Refusals.Ledger(ErrorStatus.Unavailable, "PROOF_UNAVAILABLE", unavailable.Message);
+            throw Refusals.Ledger(ErrorStatus.Unavailable, "PROOF_UNAVAILABLE", exception.Message);
         }
 
         // Applies the overall rate limit. It ignores this request's cancellation, because other requests may share the proof.

@@ -42,9 +42,9 @@ internal sealed class StatementEndpoint(LedgerReads reads, LedgerReplica replica
             await request.Body.ReadExactlyAsync(body, request.HttpContext.RequestAborted);
             return BcsFormat.FromBytes<StatementRequest>(body);
         }
-        catch (Exception malformed) when (malformed is BcsException or EndOfStreamException)
+        catch (Exception ex) when (ex is BcsException or EndOfStreamException)
         {
-            throw RefusalException.Malformed($"the body is not a request for a statement: {malformed.Message}");
+            throw RefusalException.Malformed($"the body is not a request for a statement: {ex.Message}");
         }
     }
 

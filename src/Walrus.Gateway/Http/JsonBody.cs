@@ -33,9 +33,9 @@ internal static class JsonBody
         {
             return JsonDocument.Parse(body.ToArray());
         }
-        catch (JsonException malformed)
+        catch (JsonException exception)
         {
-            throw new RefusalException(StatusCodes.Status400BadRequest, $"the body is not JSON: {malformed.Message}");
+            throw new RefusalException(StatusCodes.Status400BadRequest, $"the body is not JSON: {exception.Message}");
         }
     }
 

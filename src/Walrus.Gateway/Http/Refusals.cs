@@ -36,12 +36,12 @@ internal static class Refusals
         {
             await handler(http);
         }
-        catch (RefusalException refusal) when (!http.Response.HasStarted)
+        catch (RefusalException ex) when (!http.Response.HasStarted)
         {
-            if (refusal.Envelope is null && envelopeDomain is not null)
-                await http.ErrorAsync(ErrorStatus.InvalidArgument, "MALFORMED_REQUEST", refusal.Message, envelopeDomain);
+            if (ex.Envelope is null && envelopeDomain is not null)
+                await http.ErrorAsync(ErrorStatus.InvalidArgument, "MALFORMED_REQUEST", ex.Message, envelopeDomain);
             else
-                await http.RefuseAsync(refusal);
+                await http.RefuseAsync(ex);
         }
     };
 

@@ -31,37 +31,37 @@ public static partial class UnforeseenErrors
             // The client has disconnected, so no response is sent.
             http.Abort();
         }
-        catch (BadHttpRequestException malformed) when (!http.Response.HasStarted)
+        catch (BadHttpRequestException ex) when (!http.Response.HasStarted)
         {
             http.Response.Clear();
-            await http.RefuseAsync(malformed.StatusCode, malformed.Message);
+            await http.RefuseAsync(ex.StatusCode, ex.Message);
         }
-        catch (LedgerBehindException unknownYet) when (!http.Response.HasStarted)
+        catch (LedgerBehindException ex) when (!http.Response.HasStarted)
         {
             http.Response.Clear();
             http.Response.Headers.RetryAfter = "1";
-            await http.ErrorAsync(ErrorStatus.Unavailable, LedgerBehindException.Reason, unknownYet.Message, ErrorDomains.Ledger);
+            await http.ErrorAsync(ErrorStatus.Unavailable, LedgerBehindException.Reason, ex.Message, ErrorDomains.Ledger);
         }
-        catch (Exception lost) when (!http.Response.HasStarted && (LostActor.IsLost(lost) || lost is LedgerSilentException))
+        catch (Exception ex) when (!http.Response.HasStarted && (LostActor.IsLost(ex) || ex is LedgerSilentException))
         {
             if (outages?.IsDue() != false)
-                Log.Lost(logger, http.Request.Method, http.Request.Path, lost.Message);
+                Log.Lost(logger, http.Request.Method, http.Request.Path, ex.Message);
             http.Response.Clear();
-            string cause = lost.InnerException is LedgerHaltedException
-                ? lost.Message
+            string cause = ex.InnerException is LedgerHaltedException
+                ? ex.Message
                 : "part of the service is not responding; please try again";
             await http.ErrorAsync(ErrorStatus.Unavailable, "TEMPORARILY_UNAVAILABLE", cause);
         }
-        catch (Exception failure) when (!http.Response.HasStarted)
+        catch (Exception ex) when (!http.Response.HasStarted)
         {
-            Log.Failed(logger, http.Request.Method, http.Request.Path, http.TraceIdentifier, failure);
+            Log.Failed(logger, http.Request.Method, http.Request.Path, http.TraceIdentifier, ex);
             http.Response.Clear();
             await http.ErrorAsync(ErrorEnvelope.Internal(http.TraceIdentifier));
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             // Abort the connection so that a truncated response does not look complete.
-            Log.Failed(logger, http.Request.Method, http.Request.Path, http.TraceIdentifier, failure);
+            Log.Failed(logger, http.Request.Method, http.Request.Path, http.TraceIdentifier, exception);
             http.Abort();
         }
     }

@@ -53,9 +53,9 @@ internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, Le
         {
             return await history.OfBlockAsync(block.Header.Height, cancellationToken);
         }
-        catch (EventsUnreadableException unreadable)
+        catch (EventsUnreadableException exception)
         {
-            throw EventQuery.Unreadable(unreadable);
+            throw EventQuery.Unreadable(exception);
         }
     }
 }

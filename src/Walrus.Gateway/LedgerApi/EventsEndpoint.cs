@@ -84,15 +84,15 @@ internal sealed class EventQuery
         {
             return await history.ReadAsync(from, limit, cancellationToken);
         }
-        catch (EventsNotKeptException gone)
+        catch (EventsNotKeptException exception)
         {
             throw Refusals.Ledger(
                 ErrorStatus.NotFound, "EVENTS_NOT_KEPT",
-                $"events before position {gone.First} are not kept here; ask another gateway, or replay the blocks");
+                $"events before position {exception.First} are not kept here; ask another gateway, or replay the blocks");
         }
-        catch (EventsUnreadableException unreadable)
+        catch (EventsUnreadableException exception)
         {
-            throw Unreadable(unreadable);
+            throw Unreadable(exception);
         }
     }
 
@@ -168,10 +168,10 @@ internal sealed class EventStream(LedgerReplica replica, LedgerHistory history, 
         {
             return await events.PageAsync(history, position, Together, end);
         }
-        catch (RefusalException gone)
+        catch (RefusalException exception)
         {
             // The response has already started, so abort the connection. The client gets the reason when it reconnects.
-            throw new IOException(gone.Message);
+            throw new IOException(exception.Message);
         }
     }
 

@@ -99,14 +99,14 @@ internal sealed class LedgerReads(LedgerReplica replica, NetworkClock clock)
         {
             await handler(http);
         }
-        catch (RefusalException refused) when (!http.Response.HasStarted)
+        catch (RefusalException ex) when (!http.Response.HasStarted)
         {
-            bool isUnknown = refused.StatusCode == StatusCodes.Status404NotFound && replica.MayBeOutdated;
-            await RefuseAsync(http, isUnknown ? ToRefusal(new LedgerBehindException()) : refused);
+            bool isUnknown = ex.StatusCode == StatusCodes.Status404NotFound && replica.MayBeOutdated;
+            await RefuseAsync(http, isUnknown ? ToRefusal(new LedgerBehindException()) : ex);
         }
-        catch (LedgerBehindException behind) when (!http.Response.HasStarted)
+        catch (LedgerBehindException ex) when (!http.Response.HasStarted)
         {
-            await RefuseAsync(http, ToRefusal(behind));
+            await RefuseAsync(http, ToRefusal(ex));
         }
     };
 

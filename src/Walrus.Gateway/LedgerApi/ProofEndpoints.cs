@@ -38,9 +38,9 @@ internal sealed class ProofEndpoints(LedgerReads reads, AvailabilityProver prove
         {
             proof = await prover.ProveAsync(blob, new Epoch(query.Number("fromEpoch") ?? 1), http.RequestAborted);
         }
-        catch (ProofUnavailableException unavailable)
+        catch (ProofUnavailableException exception)
         {
-            throw Refusals.Ledger(ErrorStatus.Unavailable, "PROOF_UNAVAILABLE", unavailable.Message);
+            throw Refusals.Ledger(ErrorStatus.Unavailable, "PROOF_UNAVAILABLE", exception.Message);
         }
 
         await LedgerReads.AnswerAsync(

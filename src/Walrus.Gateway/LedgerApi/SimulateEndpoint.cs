@@ -39,14 +39,14 @@ internal sealed class SimulateEndpoint(LedgerReads reads, LedgerReplica replica,
                 (machine.Head.Height, machine.Simulate(transaction, clock.GetUnixMilliseconds())));
             await LedgerReads.AnswerAsync(http, height, effects, LedgerJson.Of);
         }
-        catch (LedgerException refused)
+        catch (LedgerException exception)
         {
             throw Refusals.Ledger(
-                ErrorStatus.FailedPrecondition, refused.Reason, $"the ledger would refuse the transaction: {refused.Message}");
+                ErrorStatus.FailedPrecondition, exception.Reason, $"the ledger would refuse the transaction: {exception.Message}");
         }
-        catch (ProtocolException malformed)
+        catch (ProtocolException exception)
         {
-            throw Refusals.Ledger(ErrorStatus.InvalidArgument, "EMalformedTransaction", malformed.Message);
+            throw Refusals.Ledger(ErrorStatus.InvalidArgument, "EMalformedTransaction", exception.Message);
         }
     }
 

@@ -118,9 +118,9 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
             return await _archive.ReadAsync(from, to, cancellationToken) ?? throw Refusals.Ledger(
                 ErrorStatus.NotFound, LedgerSource.NotKept, $"this process joined from a snapshot that was taken after block {from}");
         }
-        catch (IOException unreachable)
+        catch (IOException exception)
         {
-            throw new LedgerBehindException(unreachable);
+            throw new LedgerBehindException(exception);
         }
     }
 }

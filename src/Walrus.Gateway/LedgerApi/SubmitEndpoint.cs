@@ -53,10 +53,10 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
         {
             _ = SignedTransaction.FromBytes(bytes);
         }
-        catch (ProtocolException malformed)
+        catch (ProtocolException exception)
         {
-            string reason = malformed is LedgerException refused ? refused.Reason : "EMalformedTransaction";
-            throw Refusals.Ledger(ErrorStatus.InvalidArgument, reason, malformed.Message);
+            string reason = exception is LedgerException refused ? refused.Reason : "EMalformedTransaction";
+            throw Refusals.Ledger(ErrorStatus.InvalidArgument, reason, exception.Message);
         }
     }
 
@@ -69,12 +69,12 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
             {
                 return await ledger.SubmitAsync(submission).WaitAsync(cancellationToken);
             }
-            catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+            catch (Exception ex) when (ex is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
                 if (clock.GetElapsedTime(started) > UnknownOutcomeLimit)
                     throw Refusals.Ledger(
                         ErrorStatus.Unavailable, "OUTCOME_UNKNOWN",
-                        $"the ledger did not respond; send the same transaction again to get its result ({unknown.Message})");
+                        $"the ledger did not respond; send the same transaction again to get its result ({ex.Message})");
             }
 
             await Task.Delay(RetryPause, clock.Underlying, cancellationToken);

@@ -28,9 +28,9 @@ internal static class TransactionBody
                 && text.ValueKind == JsonValueKind.String && text.TryGetBytesFromBase64(out byte[]? bytes))
                 return bytes;
         }
-        catch (JsonException malformed)
+        catch (JsonException exception)
         {
-            throw RefusalException.Malformed($"the body is not JSON: {malformed.Message}");
+            throw RefusalException.Malformed($"the body is not JSON: {exception.Message}");
         }
 
         throw RefusalException.Malformed("the body must be {\"transaction\": \"<base64>\"}");

@@ -35,8 +35,8 @@ internal sealed class ReadPayments(
         {
             return await AdmitAsync(voucher, (ulong)bytes, cancellationToken);
         }
-        catch (RefusalException refused)
-            when (refused.Reason is Reason.EChannelNotFound or Reason.EWrongChannel or Reason.EChannelOverdrawn)
+        catch (RefusalException ex)
+            when (ex.Reason is Reason.EChannelNotFound or Reason.EWrongChannel or Reason.EChannelOverdrawn)
         {
             // The reader may have just made a deposit, so catch up with the ledger and try again (interfaces 7.3).
             await replica.RequireCaughtUpAsync(cancellationToken);
@@ -107,9 +107,9 @@ internal sealed class ReadPayments(
             if (!account.Accept(voucher, bytes, network, epoch.Plus(1), price))
                 throw Refuse(PaymentReason.VoucherInsufficient, account, bytes);
         }
-        catch (LedgerException refused)
+        catch (LedgerException exception)
         {
-            throw Refuse(refused.Reason, account, bytes);
+            throw Refuse(exception.Reason, account, bytes);
         }
     }
 
@@ -124,9 +124,9 @@ internal sealed class ReadPayments(
                 // Settlement is not canceled with this request, because other readers are waiting for it too.
                 await settler.SettleAsync(CancellationToken.None).WaitAsync(SettlementLimit, clock.Underlying, cancellationToken);
             }
-            catch (Exception failed) when (failed is not OperationCanceledException)
+            catch (Exception ex) when (ex is not OperationCanceledException)
             {
-                throw Unsettled(failed);
+                throw Unsettled(ex);
             }
         }
     }

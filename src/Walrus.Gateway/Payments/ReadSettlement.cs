@@ -28,7 +28,7 @@ internal sealed partial class ReadSettlement(
         {
             await SubmitAsync(good, cancellationToken);
         }
-        catch (LedgerRefusedException refused) when (IsOfVoucher(refused.Reason))
+        catch (LedgerRefusedException ex) when (IsOfVoucher(ex.Reason))
         {
             // The ledger changed after the check and one voucher is now invalid, so settle them individually.
             foreach (UnsettledVoucher voucher in good)
@@ -44,9 +44,9 @@ internal sealed partial class ReadSettlement(
         {
             await SubmitAsync([voucher], cancellationToken);
         }
-        catch (LedgerRefusedException refused) when (IsOfVoucher(refused.Reason))
+        catch (LedgerRefusedException ex) when (IsOfVoucher(ex.Reason))
         {
-            Drop(voucher, refused.Reason);
+            Drop(voucher, ex.Reason);
         }
     }
 
@@ -78,9 +78,9 @@ internal sealed partial class ReadSettlement(
             VoucherCheck.CostOf(unsettled.Voucher, channel, network, epoch, price);
             return true;
         }
-        catch (LedgerException refused)
+        catch (LedgerException exception)
         {
-            Drop(unsettled, refused.Reason);
+            Drop(unsettled, exception.Reason);
             return false;
         }
     }

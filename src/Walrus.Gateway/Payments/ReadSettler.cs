@@ -116,10 +116,10 @@ internal sealed partial class ReadSettler(
         {
             await work(cancellationToken);
         }
-        catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            Failure = failed.Message;
-            Log.Failed(logger, failed);
+            Failure = ex.Message;
+            Log.Failed(logger, ex);
         }
         catch (OperationCanceledException)
         {

@@ -43,7 +43,7 @@ internal sealed class CommitteeWork(LedgerReplica replica, CommitteeDirectory co
             await work(committee, stop.Token);
             return true;
         }
-        catch (Exception stale) when (!cancellationToken.IsCancellationRequested && MayBeStale(stale))
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested && MayBeStale(ex))
         {
             // Nodes may know of the next epoch before this process does.
             await replica.CatchUpAsync(cancellationToken);

@@ -31,9 +31,9 @@ internal sealed partial class Publisher
             StoreRequest compact = request with { Encoding = EncodingType.Compact, FailsFast = true };
             return new CompactAttempt(await StoreAsync(source, compact, arrival, cancellationToken), null);
         }
-        catch (Exception absent) when (absent is InsufficientConfirmationsException or RefusalException { Reason: StoreTicket.NoQuorum })
+        catch (Exception ex) when (ex is InsufficientConfirmationsException or RefusalException { Reason: StoreTicket.NoQuorum })
         {
-            return new CompactAttempt(null, absent.Message);
+            return new CompactAttempt(null, ex.Message);
         }
     }
 }

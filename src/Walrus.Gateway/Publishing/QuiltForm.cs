@@ -79,9 +79,9 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
         {
             return await reader.ReadNextSectionAsync(cancellationToken);
         }
-        catch (Exception damaged) when (damaged is IOException or InvalidDataException)
+        catch (Exception ex) when (ex is IOException or InvalidDataException)
         {
-            throw Refusals.Invalid($"the form is damaged: {damaged.Message}");
+            throw Refusals.Invalid($"the form is damaged: {ex.Message}");
         }
     }
 
@@ -92,9 +92,9 @@ internal sealed class QuiltForm(RedStuffParameters parameters)
             await part.Body.DrainAsync(cancellationToken);
             return part.Body.Position;
         }
-        catch (Exception damaged) when (damaged is IOException or InvalidDataException)
+        catch (Exception ex) when (ex is IOException or InvalidDataException)
         {
-            throw Refusals.Invalid($"the form is damaged: {damaged.Message}");
+            throw Refusals.Invalid($"the form is damaged: {ex.Message}");
         }
     }
 }
@@ -161,9 +161,9 @@ internal sealed class QuiltFormTags
         {
             return JsonDocument.Parse(bytes);
         }
-        catch (JsonException malformed)
+        catch (JsonException exception)
         {
-            throw Refusals.Invalid($"_metadata is not JSON: {malformed.Message}");
+            throw Refusals.Invalid($"_metadata is not JSON: {exception.Message}");
         }
     }
 

@@ -24,9 +24,9 @@ internal sealed partial class StoreGuard(ILogger logger)
         {
             await store();
         }
-        catch (Exception failure) when (RefusalFor(failure) is { } refusal)
+        catch (Exception ex) when (RefusalFor(ex) is { } refusal)
         {
-            if (failure is SpoolFullException { IsDiskFull: true } && !Interlocked.Exchange(ref _isDiskFull, true))
+            if (ex is SpoolFullException { IsDiskFull: true } && !Interlocked.Exchange(ref _isDiskFull, true))
                 Log.DiskFull(logger);
             await http.RefuseAsync(refusal);
         }

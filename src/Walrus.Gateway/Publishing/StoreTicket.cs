@@ -133,9 +133,9 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
                 return await RequestStepAsync(_steps, progress);
         }
         // A lost grain may be activated again in a process of release 1.2, which fails with a serialization error.
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            LogUnreachable(logger, Blob, failure.Message);
+            LogUnreachable(logger, Blob, exception.Message);
             _steps = null;
         }
 
@@ -156,11 +156,11 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
                 result = new SharedResult(ToShared(created));
             return outcome;
         }
-        catch (Exception slow) when (slow is InsufficientConfirmationsException or LedgerSilentException or LedgerBehindException)
+        catch (Exception ex) when (ex is InsufficientConfirmationsException or LedgerSilentException or LedgerBehindException)
         {
             // Share the failure. Otherwise each waiting operation would hit the same timeout in turn.
             result =
-                new SharedResult(null, slow is InsufficientConfirmationsException ? NoQuorum : "TEMPORARILY_UNAVAILABLE", slow.Message);
+                new SharedResult(null, ex is InsufficientConfirmationsException ? NoQuorum : "TEMPORARILY_UNAVAILABLE", ex.Message);
             throw;
         }
         finally
@@ -194,10 +194,10 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
             // Do not cancel this call. An abandoned call could become the leader and block the blob until its lease expires.
             return await LostActor.RepeatAsync(() => grain.JoinAsync(Claim, wait), time, CancellationToken.None);
         }
-        catch (Exception lost) when (LostActor.IsLost(lost))
+        catch (Exception ex) when (LostActor.IsLost(ex))
         {
             // Leading without a lease is safe, because the orderer refuses a second payment.
-            LogUnreachable(logger, Blob, lost.Message);
+            LogUnreachable(logger, Blob, ex.Message);
             return new StoreTurn(Leads: true, null, []);
         }
     }
@@ -227,9 +227,9 @@ internal sealed partial class StoreTicket(IBlobStoreGrain grain, LedgerReplica r
         {
             await call();
         }
-        catch (Exception lost) when (LostActor.IsLost(lost))
+        catch (Exception ex) when (LostActor.IsLost(ex))
         {
-            LogUnreachable(logger, Blob, lost.Message);
+            LogUnreachable(logger, Blob, ex.Message);
         }
     }
 

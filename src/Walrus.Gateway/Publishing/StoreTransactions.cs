@@ -94,9 +94,9 @@ internal sealed partial class StoreTransactions(
         {
             await submitter.SubmitOnceAsync(new TransactionBuilder().Add(new DeleteBlob(registration.Object)), ledger.SubmitAsync);
         }
-        catch (Exception kept) when (kept is LedgerRefusedException or LedgerSilentException)
+        catch (Exception ex) when (ex is LedgerRefusedException or LedgerSilentException)
         {
-            LogNotDeleted(logger, registration.Object, kept.Message);
+            LogNotDeleted(logger, registration.Object, ex.Message);
         }
     }
 
@@ -107,9 +107,9 @@ internal sealed partial class StoreTransactions(
         {
             await submitter.SubmitAsync(new TransactionBuilder().Add(new BurnBlob(blob)), CancellationToken.None);
         }
-        catch (Exception kept) when (kept is LedgerRefusedException or LedgerSilentException)
+        catch (Exception ex) when (ex is LedgerRefusedException or LedgerSilentException)
         {
-            LogNotBurned(logger, blob, kept.Message);
+            LogNotBurned(logger, blob, ex.Message);
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed partial class StoreTransactions(
         {
             return await submitter.SubmitOnceAsync(commands, submission => ledger.SubmitAsync(submission with { Fence = fence }));
         }
-        catch (LedgerRefusedException refused) when (refused.Reason == SubmissionRefusals.StalePlan)
+        catch (LedgerRefusedException ex) when (ex.Reason == SubmissionRefusals.StalePlan)
         {
             return null;
         }

@@ -35,10 +35,10 @@ internal sealed class RelayEndpoints(UploadRelay relay, UploadIntake intake)
                 [.. request.Blob.Bytes.ToArray()],
                 new CertificateBody([.. certificate.Signers], [.. certificate.SerializedMessage.Span], certificate.Signature.ToArray())));
         }
-        catch (Exception refused) when (CodeOf(refused) is { } code)
+        catch (Exception ex) when (CodeOf(ex) is { } code)
         {
             await http.RefuseAsync(
-                code, code == StatusCodes.Status500InternalServerError ? $"internal client error: {refused.Message}" : refused.Message);
+                code, code == StatusCodes.Status500InternalServerError ? $"internal client error: {ex.Message}" : ex.Message);
         }
     }
 

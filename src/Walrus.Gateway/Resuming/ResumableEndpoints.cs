@@ -207,13 +207,13 @@ internal sealed class ResumableEndpoints(
         {
             await work();
         }
-        catch (ProblemException problem)
+        catch (ProblemException exception)
         {
-            if (problem.Body.ExpectedOffset is { } offset)
+            if (exception.Body.ExpectedOffset is { } offset)
                 UploadHeaders.SetOffset(http.Response, offset);
             UploadHeaders.SetComplete(http.Response, false);
             await http.SendAsync(
-                problem.StatusCode, "application/problem+json", WalrusJson.ToUtf8(json => ApiJson.Write(json, problem.Body)));
+                exception.StatusCode, "application/problem+json", WalrusJson.ToUtf8(json => ApiJson.Write(json, exception.Body)));
         }
     }
 

@@ -41,7 +41,7 @@ internal sealed class UploadForwarder(string self, FindGateway find, UploadIntak
                 return true;
             }
         }
-        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, http.RequestAborted)
+        catch (Exception ex) when (ConnectionFailure.IsBrokenOrTimedOut(ex, http.RequestAborted)
             && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
             // The other gateway has just stopped, or the connection failed during the part. The client will query the offset and resume.

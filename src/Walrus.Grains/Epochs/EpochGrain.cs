@@ -141,10 +141,10 @@ internal sealed partial class EpochGrain(
             await SubmitAsync(new ProcessSubsidies(), new InitiateEpochChange());
         }
         // Other rejections, such as for submitting too early, may be transient and must not end the epoch without its subsidies.
-        catch (LedgerRefusedException refused) when (refused.Reason is Reason.EInsufficientFundsInPool or Reason.EOverflow)
+        catch (LedgerRefusedException ex) when (ex.Reason is Reason.EInsufficientFundsInPool or Reason.EOverflow)
         {
             await SubmitAsync(new InitiateEpochChange());
-            Log.NotSubsidized(logger, Epoch, refused.Reason);
+            Log.NotSubsidized(logger, Epoch, ex.Reason);
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed partial class EpochGrain(
         {
             await run();
         }
-        catch (LedgerRefusedException refused) when (refused.Reason == Reason.EInsufficientBalance)
+        catch (LedgerRefusedException ex) when (ex.Reason == Reason.EInsufficientBalance)
         {
             backoff.RecordRefusal();
             MoveToNextProcess();

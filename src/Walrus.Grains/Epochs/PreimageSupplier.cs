@@ -65,13 +65,13 @@ internal sealed partial class PreimageSupplier(
                 await OpenWithoutGrainAsync(round, preimage, cancellationToken);
             return StepResult.Done;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
             pace.OpensHere = false;
-            if (failure is not LedgerRefusedException)
+            if (ex is not LedgerRefusedException)
                 throw;
             // Another process has opened the round, or the round has ended. The next attempt finds out which.
-            Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
+            Log.NotOpened(logger, round.Number, round.Epoch, ex.Message);
             _backoff.RecordRefusal();
             return StepResult.More;
         }
@@ -97,9 +97,9 @@ internal sealed partial class PreimageSupplier(
             Task<bool> opening = grain.OpenRoundAsync(round.Number, preimage.ToArray(), replica.Position);
             return await opening.WaitAsync(GrainTimeout, clock.Underlying, cancellationToken);
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            Log.NotOpened(logger, round.Number, round.Epoch, failure.Message);
+            Log.NotOpened(logger, round.Number, round.Epoch, ex.Message);
             return false;
         }
     }

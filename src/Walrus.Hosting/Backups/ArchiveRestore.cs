@@ -130,7 +130,7 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
             // The operator has agreed to replace this ledger. The copy may be discarded too, if all its blocks are in that ledger.
             return await copy.Mark.IsPartOfAsync(journal, cancellationToken);
         }
-        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        catch (StorageException ex) when (ex is JournalCorruptedException or StorageFormatException)
         {
             return false;
         }
@@ -165,9 +165,9 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         {
             await catalog.ExportHoldsAsync(file);
         }
-        catch (InvalidDataException damage)
+        catch (InvalidDataException exception)
         {
-            Progress.Warn($"The server will look for the holds of later backups in its last snapshot. {damage.Message}");
+            Progress.Warn($"The server will look for the holds of later backups in its last snapshot. {exception.Message}");
             file.SetLength(0);
         }
 

@@ -74,9 +74,9 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
                 await WriteFramesAsync(snapshot, entry, cancellationToken);
                 return true;
             }
-            catch (Exception unusable) when (unusable is ProtocolException or StorageException or FileNotFoundException)
+            catch (Exception ex) when (ex is ProtocolException or StorageException or FileNotFoundException)
             {
-                progress.Warn($"A snapshot of the ledger is left out, so a restore will take longer. {unusable.Message}");
+                progress.Warn($"A snapshot of the ledger is left out, so a restore will take longer. {ex.Message}");
                 return false;
             }
         });

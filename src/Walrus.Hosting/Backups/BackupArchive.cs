@@ -94,9 +94,9 @@ internal sealed class BackupArchive : IDisposable
             zip = null;
             return archive;
         }
-        catch (Exception damage) when (damage is InvalidDataException or EndOfStreamException or JsonException or NotSupportedException)
+        catch (Exception ex) when (ex is InvalidDataException or EndOfStreamException or JsonException or NotSupportedException)
         {
-            throw new BackupException($"'{path}' is damaged, incomplete or not a backup: {damage.Message}", damage);
+            throw new BackupException($"'{path}' is damaged, incomplete or not a backup: {ex.Message}", ex);
         }
         finally
         {

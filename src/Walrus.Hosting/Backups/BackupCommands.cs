@@ -138,13 +138,13 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         {
             return await run();
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            string cause = failure switch
+            string cause = exception switch
             {
-                BackupException => failure.Message,
+                BackupException => exception.Message,
                 OperationCanceledException => "Interrupted.",
-                _ => ServerFailure.Explain(failure),
+                _ => ServerFailure.Explain(exception),
             };
             await error.WriteLineAsync($"Error: {cause.Visible()}");
             return Failed;

@@ -17,7 +17,7 @@ internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
             BackupRecord? record = JsonSerializer.Deserialize<BackupRecord>(File.ReadAllText(FileIn(data)), BackupArchive.Json);
             return record?.Keys is null ? null : record;
         }
-        catch (Exception unreadable) when (unreadable is JsonException or IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is JsonException or IOException or UnauthorizedAccessException)
         {
             return null;
         }
@@ -39,9 +39,9 @@ internal sealed record BackupRecord(DateTimeOffset Taken, string[] Keys)
             if (!OperatingSystem.IsWindows())
                 File.SetUnixFileMode(FileIn(data), File.GetUnixFileMode(FileIn(data)) | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            progress.Warn($"The server's status will not show this backup. {failure.Message}");
+            progress.Warn($"The server's status will not show this backup. {ex.Message}");
         }
     }
 

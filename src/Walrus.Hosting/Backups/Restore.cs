@@ -321,7 +321,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         {
             return await LedgerFounding.FindAsync(journal, cancellationToken) is { } genesis ? NetworkId.Of(genesis) : null;
         }
-        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        catch (StorageException ex) when (ex is JournalCorruptedException or StorageFormatException)
         {
             return null;
         }

@@ -78,12 +78,12 @@ internal sealed class RunningS3 : IDisposable
                 throw new BackupException("The running server is too old for --hold. Upgrade it, or back up without that option.");
             return await _client.CreateHoldAsync(archive, duration, cancellationToken);
         }
-        catch (S3ClientException failure)
+        catch (S3ClientException exception)
         {
-            string cause = ConnectionFailure.IsRefused(failure)
+            string cause = ConnectionFailure.IsRefused(exception)
                 ? "--hold needs the server to be running."
-                : ConnectionFailure.WithAdvice(failure.Message, failure);
-            throw new BackupException($"No hold was placed: {cause}", failure);
+                : ConnectionFailure.WithAdvice(exception.Message, exception);
+            throw new BackupException($"No hold was placed: {cause}", exception);
         }
     }
 
@@ -94,9 +94,9 @@ internal sealed class RunningS3 : IDisposable
         {
             await _client.ReleaseHoldAsync(hold.Id, CancellationToken.None);
         }
-        catch (S3ClientException failure)
+        catch (S3ClientException exception)
         {
-            progress.Warn($"The hold may still be in place. {failure.Message.Visible()} Run 'walrus s3 hold release {hold.Id}'.");
+            progress.Warn($"The hold may still be in place. {exception.Message.Visible()} Run 'walrus s3 hold release {hold.Id}'.");
         }
     }
 
@@ -120,9 +120,9 @@ internal sealed class RunningS3 : IDisposable
             {
                 answer = await ReadBatchAsync(batch, cancellationToken);
             }
-            catch (S3ClientException refusal)
+            catch (S3ClientException exception)
             {
-                return new PackedFileCopy(copied, names.PackedFiles - asked + unreadable, refusal.Message, IsFaulty: true);
+                return new PackedFileCopy(copied, names.PackedFiles - asked + unreadable, exception.Message, IsFaulty: true);
             }
 
             foreach (PackedExtent extent in batch.Where(extent => answer.ContainsKey(extent.Id)))
@@ -199,11 +199,11 @@ internal sealed class RunningS3 : IDisposable
             byte[] bytes = await RetryAsync(() => _client.ReadExtentAsync(extent.Id, extent.Length, cancellationToken), cancellationToken);
             return new S3ExtentBody(extent.Id, bytes);
         }
-        catch (S3ClientException gone) when (gone.Code == "NoSuchKey" || (gone.Code == "MethodNotAllowed" && !extent.IsEncrypted))
+        catch (S3ClientException ex) when (ex.Code == "NoSuchKey" || (ex.Code == "MethodNotAllowed" && !extent.IsEncrypted))
         {
             return null;
         }
-        catch (S3ClientException lost) when (lost.Code is "ServiceUnavailable" or "AccessDenied")
+        catch (S3ClientException ex) when (ex.Code is "ServiceUnavailable" or "AccessDenied")
         {
             return new S3ExtentBody(extent.Id, Bytes: null);
         }
@@ -219,7 +219,7 @@ internal sealed class RunningS3 : IDisposable
         {
             return await RetryAsync(() => _client.ReadBlobAsync(place, cancellationToken), cancellationToken);
         }
-        catch (S3ClientException lost) when (lost.Code is "ServiceUnavailable" or "AccessDenied" or "NoSuchKey" or "MethodNotAllowed")
+        catch (S3ClientException ex) when (ex.Code is "ServiceUnavailable" or "AccessDenied" or "NoSuchKey" or "MethodNotAllowed")
         {
             return null;
         }
@@ -234,7 +234,7 @@ internal sealed class RunningS3 : IDisposable
             {
                 return await read();
             }
-            catch (S3ClientException failure) when (attempt < Attempts && failure.Code is null or "SlowDown" or "ServiceUnavailable")
+            catch (S3ClientException ex) when (attempt < Attempts && ex.Code is null or "SlowDown" or "ServiceUnavailable")
             {
                 await Task.Delay(RetryPause, _time, cancellationToken);
             }
@@ -247,9 +247,9 @@ internal sealed class RunningS3 : IDisposable
         {
             return (await _client.GetStatusAsync(cancellationToken), null);
         }
-        catch (S3ClientException failure)
+        catch (S3ClientException exception)
         {
-            return (null, failure);
+            return (null, exception);
         }
     }
 }

@@ -60,9 +60,9 @@ internal sealed class BundleMaintenance(
                 _failures[store] = store.Warning;
             }
         }
-        catch (StorageException outage)
+        catch (StorageException exception)
         {
-            _failures[store] = outage.Message;
+            _failures[store] = exception.Message;
         }
     }
 }

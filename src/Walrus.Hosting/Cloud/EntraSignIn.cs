@@ -52,9 +52,9 @@ internal sealed class EntraSignIn(AzureAccess access) : IJob
             Task<AccessToken> fetch = access.Credential.Value.GetTokenAsync(new TokenRequestContext([Scope]), cancellationToken).AsTask();
             return (await fetch.WaitAsync(FetchTimeout, cancellationToken)).Token;
         }
-        catch (Exception error) when (error is AuthenticationFailedException or TimeoutException)
+        catch (Exception ex) when (ex is AuthenticationFailedException or TimeoutException)
         {
-            throw new IOException($"This process cannot get a Microsoft Entra token for PostgreSQL: {error.Message}", error);
+            throw new IOException($"This process cannot get a Microsoft Entra token for PostgreSQL: {ex.Message}", ex);
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class EntraSignIn(AzureAccess access) : IJob
         {
             return new NpgsqlConnectionStringBuilder(connection);
         }
-        catch (Exception error) when (error is ArgumentException or FormatException or KeyNotFoundException)
+        catch (Exception ex) when (ex is ArgumentException or FormatException or KeyNotFoundException)
         {
             // The original exception's message may contain a password.
             throw new OptionException("--postgres-auth entra: a connection string for PostgreSQL is invalid.");

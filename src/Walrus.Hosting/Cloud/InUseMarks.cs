@@ -73,7 +73,7 @@ internal sealed class InUseMarks(BlobContainerClient container, string prefix)
             {
                 await request(limit.Token);
             }
-            catch (Exception failure) when (AzureErrors.IsFailure(failure) || failure is AggregateException or OperationCanceledException)
+            catch (Exception ex) when (AzureErrors.IsFailure(ex) || ex is AggregateException or OperationCanceledException)
             {
                 // Ignore the failure, because the store reports outages. The next heartbeat retries, and a stale marker expires.
             }

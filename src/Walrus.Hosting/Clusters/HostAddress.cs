@@ -29,9 +29,9 @@ internal static class HostAddress
                 await probe.ConnectAsync(database, AnyPort, cancellationToken);
                 return ((IPEndPoint)probe.LocalEndPoint!).Address;
             }
-            catch (SocketException unreachable)
+            catch (SocketException exception)
             {
-                failure = unreachable;
+                failure = exception;
             }
         }
 

@@ -49,7 +49,7 @@ public sealed class DashboardHost(IServiceProvider services, DashboardParts part
         {
             _application = await ListenAsync(await PrepareAsync(), cancellationToken);
         }
-        catch (IOException taken) when (!parts.IsPortGiven && taken.InnerException is AddressInUseException)
+        catch (IOException ex) when (!parts.IsPortGiven && ex.InnerException is AddressInUseException)
         {
             // Another network on this machine is using the default port.
             _application = await ListenAsync(Build(new IPEndPoint(parts.Endpoint.Address, port: 0)), cancellationToken);

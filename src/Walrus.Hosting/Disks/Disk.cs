@@ -153,9 +153,9 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
 
                 part.Room = Space.Room;
             }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
             {
-                set.Fail(part, error.Message);
+                set.Fail(part, ex.Message);
             }
         }
     }

@@ -31,9 +31,9 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
                 if (await CopyOn(disk).ReadAsync(cancellationToken) is { IsEmpty: false } place)
                     headers.Add(BcsFormat.FromBytes<BlockHeader>(place.Span));
             }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
             {
-                disks.Fail(disk, error.Message);
+                disks.Fail(disk, ex.Message);
             }
         }
 
@@ -77,9 +77,9 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
                 _lastWrite = WriteAfterAsync(_lastWrite, place);
                 await _lastWrite.WaitAsync(hardware.HangTimeout, cancellationToken);
             }
-            catch (TimeoutException timeout)
+            catch (TimeoutException exception)
             {
-                throw new IOException($"{disk.Folder} does not respond.", timeout);
+                throw new IOException($"{disk.Folder} does not respond.", exception);
             }
         }
 
@@ -105,9 +105,9 @@ internal sealed class DiskBookmark(DiskSet disks, NetworkId network, IDiskHardwa
                 using (disk.Monitor.Reads.Begin())
                     hardware.Probe(disk.Folder);
             }
-            catch (IOException error)
+            catch (IOException exception)
             {
-                disks.Fail(disk, error.Message);
+                disks.Fail(disk, exception.Message);
                 throw;
             }
         }

@@ -42,13 +42,13 @@ internal sealed class DiskMoves : IJob
             {
                 hasMoved |= await _disks.Stores[node.Name].Mover.StepAsync(cancellationToken);
             }
-            catch (StoreUnwritableException error)
+            catch (StoreUnwritableException exception)
             {
-                failure = $"The blobs of {node.Name} cannot move. {error.Message.TrimEnd('.')}. Free some space, or use larger disks.";
+                failure = $"The blobs of {node.Name} cannot move. {exception.Message.TrimEnd('.')}. Free some space, or use larger disks.";
             }
-            catch (StoreUnreachableException error)
+            catch (StoreUnreachableException exception)
             {
-                failure = $"Some blobs of {node.Name} cannot move. {error.Message.TrimEnd('.')}. Repair the disk, or unmount it.";
+                failure = $"Some blobs of {node.Name} cannot move. {exception.Message.TrimEnd('.')}. Repair the disk, or unmount it.";
             }
         }
 

@@ -167,9 +167,9 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
                 return new Sighting(folder, $"{sign} Mount its own disk, or create {slivers} to use it as it is.");
             return new Sighting(folder, Obstacle: null, ReadLabel(folder), mount, options.Hardware.Measure(folder));
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return new Sighting(folder, $"{folder} cannot be used. {error.Message}");
+            return new Sighting(folder, $"{folder} cannot be used. {ex.Message}");
         }
     }
 

@@ -64,13 +64,13 @@ internal sealed partial class DiskSwaps(ProcessDisks disks, ILogger<DiskSwaps> l
             if (await disks.TryReplaceAsync(lost))
                 LogReplaced(logger, lost.Name, lost.Folder);
         }
-        catch (OptionException refused)
+        catch (OptionException exception)
         {
-            refusal = refused.Message;
+            refusal = exception.Message;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            refusal = $"The disk at {lost.Folder} cannot be used: {error.Message.TrimEnd('.')}. Let the server's user write to that "
+            refusal = $"The disk at {lost.Folder} cannot be used: {ex.Message.TrimEnd('.')}. Let the server's user write to that "
                 + "folder. If the server runs as a service or in a container, restart it.";
         }
 

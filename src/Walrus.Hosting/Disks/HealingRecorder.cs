@@ -48,9 +48,9 @@ internal sealed partial class HealingRecorder(
         {
             Record(includesGrowth: true);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or StorageException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or StorageException)
         {
-            LogNotSaved(logger, error.Message);
+            LogNotSaved(logger, ex.Message);
         }
 
         return Task.CompletedTask;

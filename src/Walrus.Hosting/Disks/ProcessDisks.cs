@@ -299,9 +299,9 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
                     blank.Tenants.Add(new DiskTenant(node, _stores[node].Disks, part));
             }
         }
-        catch (StorageException unusable)
+        catch (StorageException exception)
         {
-            blank.OpenError = unusable.Message;
+            blank.OpenError = exception.Message;
         }
     }
 
@@ -328,12 +328,12 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             if (!File.Exists(file) || File.ReadAllText(file) != id)
                 DurableFile.Replace(file, id);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             // A failed disk may appear blank. It must not prevent the other disks from being used.
             if (disk.IsListed && !_record.Disks.Any(known => known.Number == disk.Known.Number))
-                throw new OptionException($"--disks: {disk.Folder} cannot be written. {error.Message}");
-            disk.OpenError = error.Message;
+                throw new OptionException($"--disks: {disk.Folder} cannot be written. {ex.Message}");
+            disk.OpenError = ex.Message;
         }
     }
 
@@ -371,10 +371,10 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
             await store.DisposeAsync();
             DiskFolders.DeleteStore(folder, index);
         }
-        catch (Exception error)
-            when (error is IOException or UnauthorizedAccessException or StoreUnwritableException or StoreUnreachableException)
+        catch (Exception ex)
+            when (ex is IOException or UnauthorizedAccessException or StoreUnwritableException or StoreUnreachableException)
         {
-            disk.OpenError = $"{folder} cannot be used. {error.Message}";
+            disk.OpenError = $"{folder} cannot be used. {ex.Message}";
         }
 
         return null;

@@ -32,9 +32,9 @@ internal static class OpenApiCommand
                 await File.WriteAllBytesAsync(Path.Combine(folder.FullName, file), describe().ToUtf8(), cancellationToken);
             return 0;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync(failure.Message);
+            await Console.Error.WriteLineAsync(ex.Message);
             return 1;
         }
     }

@@ -55,7 +55,7 @@ internal sealed class NodeLiveness(NetworkSurvey survey, NetworkClock clock, IMe
         {
             _latest = await survey.MeasureAsync(cancellationToken);
         }
-        catch (Exception failure) when (failure is LedgerException or OperationCanceledException)
+        catch (Exception ex) when (ex is LedgerException or OperationCanceledException)
         {
             // No node has any stake, or the process is stopping. Clear the result, so that the missing metrics raise an alert.
             _latest = null;

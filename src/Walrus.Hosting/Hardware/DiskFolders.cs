@@ -54,7 +54,7 @@ internal static class DiskFolders
                 return position > 0;
             return new LogPoint(number, (uint)newest.Length).Position < position;
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             // Ignore the failure. The store will also fail to open, and the server reports that.
             return false;
@@ -87,7 +87,7 @@ internal static class DiskFolders
         {
             return Directory.Exists(Slivers(disk)) ? Directory.GetDirectories(Slivers(disk)) : [];
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             // Ignore the failure. The disk's stores will also fail to open, and the server reports that.
             return [];

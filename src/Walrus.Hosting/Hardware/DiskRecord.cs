@@ -88,9 +88,9 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
             record._saved = json;
             return record;
         }
-        catch (JsonException damage)
+        catch (JsonException ex)
         {
-            throw new OptionException($"{file} is damaged. Delete it, and name every disk that has slivers in --disks. {damage.Message}");
+            throw new OptionException($"{file} is damaged. Delete it, and name every disk that has slivers in --disks. {ex.Message}");
         }
     }
 

@@ -32,7 +32,7 @@ internal sealed class LocalHardware : IDiskHardware
             using SafeFileHandle file = File.OpenHandle(identity, share: FileShare.ReadWrite | FileShare.Delete);
             RandomAccess.Read(file, stackalloc byte[1], fileOffset: 0);
         }
-        catch (Exception error) when (error is UnauthorizedAccessException or IOException { HResult: not InputOutputError })
+        catch (Exception ex) when (ex is UnauthorizedAccessException or IOException { HResult: not InputOutputError })
         {
             // A wipe, a lack of handles or a changed permission does not indicate a disk failure.
         }

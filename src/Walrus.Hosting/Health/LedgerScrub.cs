@@ -82,9 +82,9 @@ internal sealed partial class LedgerScrub(
             await NoteAsync(position: 0);
             registry.Report(Damaged, null);
         }
-        catch (StorageException damage)
+        catch (StorageException exception)
         {
-            ReportDamage(damage.Message);
+            ReportDamage(exception.Message);
         }
         catch (IOException ex) when (ex.HResult == InputOutputError && !isSaving && journal is LocalLedgerJournal)
         {
@@ -94,9 +94,9 @@ internal sealed partial class LedgerScrub(
             else
                 await ScrubAsync(from, isRepeated: true, stopping);
         }
-        catch (IOException unreachable)
+        catch (IOException exception)
         {
-            Log.Interrupted(logger, unreachable.Message);
+            Log.Interrupted(logger, exception.Message);
         }
 
         async ValueTask NoteAsync(long position)

@@ -61,7 +61,7 @@ internal sealed class UnreadableProblem : IJob
         {
             return true;
         }
-        catch (Exception failure) when (failure is StorageException or IOException or NodeUnavailableException)
+        catch (Exception ex) when (ex is StorageException or IOException or NodeUnavailableException)
         {
             // This failure is local to the node and does not indicate that the blob is unreadable. Other nodes that lack the blob will
             // report it again.

@@ -98,9 +98,9 @@ internal sealed class NodeAddresses(
             registry.Report(outdated, reason: null);
             return true;
         }
-        catch (TimeoutException silent)
+        catch (TimeoutException exception)
         {
-            registry.Report(outdated, $"{silent.Message} It keeps trying.");
+            registry.Report(outdated, $"{exception.Message} It keeps trying.");
             return false;
         }
     }
@@ -118,13 +118,13 @@ internal sealed class NodeAddresses(
             await accounts.For(hosted.Node.Account).SubmitAsync(change, cancellationToken);
             committees.Renew();
         }
-        catch (Exception failure) when (failure is LedgerRefusedException or LedgerSilentException)
+        catch (Exception ex) when (ex is LedgerRefusedException or LedgerSilentException)
         {
             string news = profile.Url == known.Url.TrimEnd('/')
                 ? "has another network key now, but the ledger still has the old one"
                 : $"is now at {profile.Url}, but the ledger still says {known.Url}";
-            string message = $"{known.Name} {news} and could not be updated: {failure.Message}";
-            throw MayPass(failure) ? new TimeoutException(message, failure) : new OptionException(message);
+            string message = $"{known.Name} {news} and could not be updated: {ex.Message}";
+            throw MayPass(ex) ? new TimeoutException(message, ex) : new OptionException(message);
         }
     }
 

@@ -68,10 +68,10 @@ internal sealed class NodeControlGrain(
         {
             await host.OpenAsync(CancellationToken.None);
         }
-        catch (Exception failure) when (failure is IOException or SocketException)
+        catch (Exception ex) when (ex is IOException or SocketException)
         {
             throw new NotSupportedException(
-                $"Storage node '{host.Hosted.Node.Name}' cannot listen on {host.Hosted.Endpoint}: {failure.GetBaseException().Message}.");
+                $"Storage node '{host.Hosted.Node.Name}' cannot listen on {host.Hosted.Endpoint}: {ex.GetBaseException().Message}.");
         }
     }
 

@@ -59,7 +59,7 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
             await control(grains.GetGrain<INodeControlGrain>(node.Name)).WaitAsync(cancellationToken);
             return true;
         }
-        catch (Exception lost) when (IsGone(lost) && !cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (IsGone(ex) && !cancellationToken.IsCancellationRequested)
         {
             throw new NotSupportedException(await FindReportAsync(node.Name) is null
                 ? $"The process of storage node '{node.Name}' is not running."
@@ -90,7 +90,7 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
                 ? (await grains.GetGrain<INodeGrain>(name).ReportAsync(), await control.ReadScrubAsync())
                 : default;
         }
-        catch (Exception lost) when (IsGone(lost))
+        catch (Exception ex) when (IsGone(ex))
         {
             // While a cluster is upgraded, processes of an earlier release may have no controls.
             return (await FindReportAsync(name), null);
@@ -103,7 +103,7 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
         {
             return await grains.GetGrain<INodeGrain>(name).ReportAsync();
         }
-        catch (Exception lost) when (IsGone(lost))
+        catch (Exception ex) when (IsGone(ex))
         {
             return null;
         }

@@ -62,9 +62,9 @@ internal static class DeclaredKeyOptions
             KeyRequirements.Check(order);
             return order;
         }
-        catch (S3Exception invalid)
+        catch (S3Exception exception)
         {
-            throw Invalid(key.Key, invalid.Message);
+            throw Invalid(key.Key, exception.Message);
         }
     }
 
@@ -89,9 +89,9 @@ internal static class DeclaredKeyOptions
             using FileStream file = File.OpenRead(path);
             return S3KeyOrder.ReadText(file);
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw Invalid(key.Key, $"its {PolicyFile} cannot be read. {unreadable.Message}");
+            throw Invalid(key.Key, $"its {PolicyFile} cannot be read. {ex.Message}");
         }
     }
 

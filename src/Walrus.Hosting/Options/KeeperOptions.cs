@@ -39,9 +39,9 @@ internal static class KeeperOptions
         {
             return EvmKey.Load(file);
         }
-        catch (InvalidDataException unusable)
+        catch (InvalidDataException exception)
         {
-            throw new OptionException($"--evm-key: {unusable.Message}");
+            throw new OptionException($"--evm-key: {exception.Message}");
         }
     }
 }

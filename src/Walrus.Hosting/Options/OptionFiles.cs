@@ -21,9 +21,9 @@ internal static class OptionFiles
             using IEnumerator<string> entries = Directory.EnumerateFileSystemEntries(folder).GetEnumerator();
             entries.MoveNext();
         }
-        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new OptionException($"--data {folder}: cannot use this folder: {unusable.Message}");
+            throw new OptionException($"--data {folder}: cannot use this folder: {ex.Message}");
         }
     }
 
@@ -35,17 +35,17 @@ internal static class OptionFiles
         {
             return LedgerFiles.ReadGenesis(await File.ReadAllBytesAsync(file, cancellationToken));
         }
-        catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        catch (Exception ex) when (ex is FileNotFoundException or DirectoryNotFoundException)
         {
             throw new OptionException($"--genesis {file}: there is no such file. `walrus genesis` writes one.");
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new OptionException($"--genesis {file}: {unreadable.Message}");
+            throw new OptionException($"--genesis {file}: {ex.Message}");
         }
-        catch (WrongFileException wrong)
+        catch (WrongFileException exception)
         {
-            throw new OptionException($"--genesis {file}: this {wrong.Message}");
+            throw new OptionException($"--genesis {file}: this {exception.Message}");
         }
     }
 
@@ -61,14 +61,14 @@ internal static class OptionFiles
                     $"--admin-token-file {file}: expected one token of at least {AdminToken.MinLength} letters, digits or symbols. "
                         + "`head -c 32 /dev/urandom | base64` makes one.");
         }
-        catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        catch (Exception ex) when (ex is FileNotFoundException or DirectoryNotFoundException)
         {
             // Do not print the file name, because the user may have passed the token itself.
             throw new OptionException("--admin-token-file: there is no file of this name. Expected a file that holds the token.");
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new OptionException($"--admin-token-file {file}: {unreadable.Message}");
+            throw new OptionException($"--admin-token-file {file}: {ex.Message}");
         }
     }
 }

@@ -214,9 +214,9 @@ internal sealed class OptionParser(IConfiguration configuration)
             Blocklist.Read(file, ReadSiteHosts());
             return Path.GetFullPath(file);
         }
-        catch (Exception unreadable) when (unreadable is FormatException or IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is FormatException or IOException or UnauthorizedAccessException)
         {
-            throw new OptionException($"--blocklist {file}: {unreadable.Message}");
+            throw new OptionException($"--blocklist {file}: {ex.Message}");
         }
     }
 
@@ -236,9 +236,9 @@ internal sealed class OptionParser(IConfiguration configuration)
             TokenKey? key = secret is null ? null : TokenKey.Parse(algorithm, secret);
             return new TokenOptions { Key = key, ExpiringSeconds = (ulong)seconds, VerifiesUpload = verifies };
         }
-        catch (FormatException wrong)
+        catch (FormatException exception)
         {
-            throw new OptionException($"--jwt-decode-secret: {wrong.Message}.");
+            throw new OptionException($"--jwt-decode-secret: {exception.Message}.");
         }
     }
 }

@@ -160,9 +160,9 @@ internal static class SiloPort
             await socket.ConnectAsync(silo.Endpoint, either.Token);
             return PortState.Open;
         }
-        catch (SocketException failure)
+        catch (SocketException exception)
         {
-            return failure.SocketErrorCode == SocketError.ConnectionRefused ? PortState.Refused : PortState.Silent;
+            return exception.SocketErrorCode == SocketError.ConnectionRefused ? PortState.Refused : PortState.Silent;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {

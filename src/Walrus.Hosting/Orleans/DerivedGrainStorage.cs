@@ -22,9 +22,9 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
         {
             await storage.ReadStateAsync(stateName, grainId, grainState);
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            Note(failure, known);
+            Note(exception, known);
             grainState.State = Activator.CreateInstance<T>();
             (grainState.ETag, grainState.RecordExists) = (null, false);
         }
@@ -55,9 +55,9 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
             grainState.ETag = null;
             await change();
         }
-        catch (Exception failure) when (failure is not InconsistentStateException)
+        catch (Exception ex) when (ex is not InconsistentStateException)
         {
-            Note(failure, known);
+            Note(ex, known);
         }
     }
 
@@ -88,9 +88,9 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
             file.Replace();
             Log.Replaced(logger, damage.GetBaseException().Message);
         }
-        catch (Exception failure) when (failure is Microsoft.Data.Sqlite.SqliteException or IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is Microsoft.Data.Sqlite.SqliteException or IOException or UnauthorizedAccessException)
         {
-            Log.Unwritable(logger, failure.Message);
+            Log.Unwritable(logger, ex.Message);
         }
     }
 

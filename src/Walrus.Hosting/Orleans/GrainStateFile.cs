@@ -26,9 +26,9 @@ internal sealed class GrainStateFile(string path)
             Prepare(warn);
             return true;
         }
-        catch (Exception unwritable) when (unwritable is SqliteException or IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is SqliteException or IOException or UnauthorizedAccessException)
         {
-            warn($"'{path}' cannot be written ({unwritable.Message}): grain state stays in memory until the next start.");
+            warn($"'{path}' cannot be written ({ex.Message}): grain state stays in memory until the next start.");
             return false;
         }
     }
@@ -63,10 +63,10 @@ internal sealed class GrainStateFile(string path)
         {
             OrleansSqliteSchema.Apply(ConnectionString);
         }
-        catch (Exception damage) when (damage is GrainStateFormatException || (damage is SqliteException && IsDamage(damage)))
+        catch (Exception ex) when (ex is GrainStateFormatException || (ex is SqliteException && IsDamage(ex)))
         {
             Replace();
-            warn($"'{path}' was damaged ({damage.Message}). "
+            warn($"'{path}' was damaged ({ex.Message}). "
                 + $"It is now '{Path.GetFileName(path)}{Aside}', and a new one was made; nothing is lost.");
         }
     }

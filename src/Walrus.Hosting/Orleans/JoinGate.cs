@@ -53,9 +53,9 @@ internal sealed class JoinGate(
         {
             members = await table.ReadAllAsync(CancellationToken.None).WaitAsync(cancellationToken);
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"This process is waiting to join its cluster, because it cannot read the membership table: {failure.Message}";
+            return $"This process is waiting to join its cluster, because it cannot read the membership table: {ex.Message}";
         }
 
         MembershipEntry[] peers = [.. members.Members.Select(static row => row.Item1).Where(IsRunningElsewhere)];

@@ -65,9 +65,9 @@ internal sealed partial class MembershipMonitor(
         {
             return "its server does not respond.";
         }
-        catch (Exception failure) when (!stop.IsCancellationRequested)
+        catch (Exception ex) when (!stop.IsCancellationRequested)
         {
-            return failure.Message;
+            return ex.Message;
         }
     }
 

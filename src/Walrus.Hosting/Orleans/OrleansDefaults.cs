@@ -78,10 +78,10 @@ public static class OrleansDefaults
             {
                 OrleansPostgresSchema.Apply(database);
             }
-            catch (NpgsqlException unreachable)
+            catch (NpgsqlException exception)
             {
                 using PostgresPool pool = PostgresPool.Acquire(database);
-                throw new IOException($"The Orleans database cannot be used: {pool.Explain(unreachable)}", unreachable);
+                throw new IOException($"The Orleans database cannot be used: {pool.Explain(exception)}", exception);
             }
             catch (ArgumentException)
             {

@@ -43,9 +43,9 @@ internal static class SqliteDatabases
             OrleansSqliteSchema.Apply(connectionString);
             AddMembership(connectionString);
         }
-        catch (Exception unusable) when (unusable is SqliteException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is SqliteException or UnauthorizedAccessException)
         {
-            throw new IOException($"{section.Path}: cannot use the SQLite file '{file}': {unusable.Message}", unusable);
+            throw new IOException($"{section.Path}: cannot use the SQLite file '{file}': {ex.Message}", ex);
         }
     }
 
@@ -56,9 +56,9 @@ internal static class SqliteDatabases
             if (new SqliteConnectionStringBuilder(connectionString).DataSource is { Length: > 0 } file and not ":memory:")
                 return file;
         }
-        catch (ArgumentException invalid)
+        catch (ArgumentException exception)
         {
-            throw new OptionException($"{section.Path}: invalid connection string for SQLite: {invalid.Message}");
+            throw new OptionException($"{section.Path}: invalid connection string for SQLite: {exception.Message}");
         }
 
         throw new OptionException($"{section.Path}: the connection string names no file: expected 'Data Source=FILE'.");

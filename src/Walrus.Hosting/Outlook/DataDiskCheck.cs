@@ -63,9 +63,9 @@ internal sealed class DataDiskCheck(DiskUser[][] disks, HealthRegistry registry)
                 Write(folder);
             return space.LacksInodes ? Shortage.Inodes : null;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            return DiskFull.Is(error) ? Shortage.Of(space, error.Message) : null;
+            return DiskFull.Is(ex) ? Shortage.Of(space, ex.Message) : null;
         }
     }
 }

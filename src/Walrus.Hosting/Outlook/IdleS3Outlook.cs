@@ -29,7 +29,7 @@ internal sealed class IdleS3Outlook(KeyRing keys, LedgerReplica replica, HealthR
         {
             _account ??= keys.FindBuckets() is { } secret ? new MasterKey(secret).Account.Address : null;
         }
-        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or InvalidDataException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             return ValueTask.FromResult<IReadOnlyList<OutlookEntry>>([UnreadableKey]);
         }

@@ -18,14 +18,14 @@ internal static class LocalPorts
                 probe.Server.DualMode = true;
             probe.Start();
         }
-        catch (SocketException missing) when (missing.SocketErrorCode == SocketError.AddressNotAvailable)
+        catch (SocketException ex) when (ex.SocketErrorCode == SocketError.AddressNotAvailable)
         {
             // This may be temporary, because the network interface may not be up yet.
-            throw new IOException(withoutAddress ?? $"{option}: this machine has no address {endpoint.Address}.", missing);
+            throw new IOException(withoutAddress ?? $"{option}: this machine has no address {endpoint.Address}.", ex);
         }
-        catch (SocketException taken)
+        catch (SocketException exception)
         {
-            throw new OptionException($"{option}: cannot listen on {endpoint}: {taken.Message}.");
+            throw new OptionException($"{option}: cannot listen on {endpoint}: {exception.Message}.");
         }
     }
 }

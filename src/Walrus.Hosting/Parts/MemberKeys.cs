@@ -34,9 +34,9 @@ internal sealed class MemberKeys(KeyRing keys, Genesis genesis)
         {
             return keys.Network(node);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new OptionException($"--node-tls: cannot read or create {node}.network.key in the key folder. {failure.Message}");
+            throw new OptionException($"--node-tls: cannot read or create {node}.network.key in the key folder. {ex.Message}");
         }
     }
 

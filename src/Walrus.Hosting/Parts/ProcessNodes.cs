@@ -97,12 +97,12 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             {
                 nodes.Add(await opening);
             }
-            catch (Exception failure) when (options.Slivers == StorageKind.Local && failure is IOException or UnauthorizedAccessException)
+            catch (Exception ex) when (options.Slivers == StorageKind.Local && ex is IOException or UnauthorizedAccessException)
             {
-                string cause = Disks is null ? Explain(StorageFactory.SliverFolder(options, node.Name), failure) : failure.Message;
+                string cause = Disks is null ? Explain(StorageFactory.SliverFolder(options, node.Name), ex) : ex.Message;
                 string fault = $"Storage node {node.Name} is not running: {cause}";
                 if (opening == openings[^1] && nodes.Count == 0)
-                    throw new IOException(fault, failure);
+                    throw new IOException(fault, ex);
                 _faults.Add($"{fault} The other nodes of this process are. Restart it when the disk is back.");
             }
         }

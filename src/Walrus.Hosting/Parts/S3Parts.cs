@@ -79,9 +79,9 @@ internal sealed record S3Parts(S3Setup Setup, IPEndPoint? Endpoint = null)
                 ServesMetrics = options.Roles == ServerRoles.S3,
             }, null);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            return KeyLost($"'{keys.BucketsFile}' cannot be read or created: {failure.Message}");
+            return KeyLost($"'{keys.BucketsFile}' cannot be read or created: {ex.Message}");
         }
 
         (S3Parts?, S3Obstacle?) KeyLost(string reason) => Off(reason, isKeyLost: keys.BucketsFile is not null);

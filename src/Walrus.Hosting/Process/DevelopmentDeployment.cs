@@ -34,9 +34,9 @@ internal static class DevelopmentDeployment
                     EvmKey.Load(parsed.GetRequiredValue(key)), cancellationToken);
                 return 0;
             }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
             {
-                await Console.Error.WriteLineAsync(failure.Message);
+                await Console.Error.WriteLineAsync(ex.Message);
                 return ServerFailure.ExitCode;
             }
         });

@@ -26,13 +26,13 @@ internal static class ProcessSpending
             Ed25519Account treasury = keys.ExistingAccount(NetworkFounder.TreasuryAccount, address => address == genesis.Foundation);
             return parts with { Treasury = treasury };
         }
-        catch (Exception cause) when (cause is KeyMissingException or InvalidDataException or IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is KeyMissingException or InvalidDataException or IOException or UnauthorizedAccessException)
         {
             if (options.S3Refill is not null)
-                throw new OptionException($"--s3-refill needs the treasury's key: {cause.Message}");
+                throw new OptionException($"--s3-refill needs the treasury's key: {ex.Message}");
             // Only the network's founder has this key, and may keep it offline.
             bool hasFile = File.Exists(keys.AccountFile(NetworkFounder.TreasuryAccount));
-            return parts with { TreasuryFault = hasFile ? $"The S3 account cannot be refilled: {cause.Message}" : null };
+            return parts with { TreasuryFault = hasFile ? $"The S3 account cannot be refilled: {ex.Message}" : null };
         }
     }
 }

@@ -85,9 +85,9 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
             await read();
             return true;
         }
-        catch (Exception damage) when (RecoveryFolder.IsDiskFault(damage))
+        catch (Exception ex) when (RecoveryFolder.IsDiskFault(ex))
         {
-            progress.Warn($"A part of the recovery copy in {copy.Folder} cannot be used. {damage.Message}");
+            progress.Warn($"A part of the recovery copy in {copy.Folder} cannot be used. {ex.Message}");
             return false;
         }
     }

@@ -100,9 +100,9 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
             {
                 folder.RecordTakeover(time);
             }
-            catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+            catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
             {
-                Progress.Warn($"{folder.Disk} cannot record that the former data folder is replaced. {refused.Message}");
+                Progress.Warn($"{folder.Disk} cannot record that the former data folder is replaced. {ex.Message}");
             }
         }
     }
@@ -166,9 +166,9 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
             return await journal.ReadAsync(Mark.Position, cancellationToken)
                 .AnyAsync(static record => Changes(record.Bytes), cancellationToken);
         }
-        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        catch (StorageException ex) when (ex is JournalCorruptedException or StorageFormatException)
         {
-            Progress.Warn($"The existing ledger cannot be compared with the copy. {damage.Message}");
+            Progress.Warn($"The existing ledger cannot be compared with the copy. {ex.Message}");
             return false;
         }
     }

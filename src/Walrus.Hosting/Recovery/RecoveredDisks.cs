@@ -59,7 +59,7 @@ internal static class RecoveredDisks
         {
             return Guid.TryParse(File.ReadAllText(DiskFolders.Label(folder)), out Guid id) ? id : null;
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             return null;
         }

@@ -80,9 +80,9 @@ internal static class RecoveredKeys
             Dictionary<string, KeyShare?> files = await KeyShare.ReadAllAsync(new LocalDevice(folder.Keys));
             return [.. files.Values.OfType<KeyShare>().Where(share => share.Network == network)];
         }
-        catch (Exception unreadable) when (RecoveryFolder.IsDiskFault(unreadable))
+        catch (Exception ex) when (RecoveryFolder.IsDiskFault(ex))
         {
-            progress.Warn($"The share of the keys in {folder.Keys} cannot be read. {unreadable.Message}");
+            progress.Warn($"The share of the keys in {folder.Keys} cannot be read. {ex.Message}");
             return [];
         }
     }

@@ -56,7 +56,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
         {
             await (_application = Build(endpoint)).StartAsync(cancellationToken);
         }
-        catch (IOException taken) when (!parts.IsPortGiven && taken.InnerException is AddressInUseException)
+        catch (IOException ex) when (!parts.IsPortGiven && ex.InnerException is AddressInUseException)
         {
             // Another network on this machine is using the default port.
             await DisposeAsync();
@@ -100,10 +100,10 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
             File.Delete(file);
             DurableFile.Create(file, Encoding.UTF8.GetBytes(FormatVariables()), UnixFileMode.UserRead | UnixFileMode.UserWrite);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             await Console.Error.WriteLineAsync(
-                $"'walrus s3 env' will not find this server, because {file} cannot be written: {failure.Message}");
+                $"'walrus s3 env' will not find this server, because {file} cannot be written: {ex.Message}");
         }
     }
 

@@ -193,9 +193,9 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
             PrivateFile.Write(file, $"{link}\n");
             return true;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            await error.WriteLineAsync($"Warning: The dashboard's link cannot be saved in {file}: {failure.Message}");
+            await error.WriteLineAsync($"Warning: The dashboard's link cannot be saved in {file}: {ex.Message}");
             return false;
         }
     }

@@ -126,9 +126,9 @@ internal sealed class ServeCommand
                 await Console.Error.WriteLineAsync(line.Visible());
             return Done;
         }
-        catch (Exception failure) when (failure is OptionException or IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is OptionException or IOException or UnauthorizedAccessException)
         {
-            return await RefuseAsync(ServerFailure.Explain(failure));
+            return await RefuseAsync(ServerFailure.Explain(ex));
         }
     }
 }

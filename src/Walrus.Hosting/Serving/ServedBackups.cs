@@ -106,7 +106,7 @@ internal static class ServedBackups
             {
                 shares.AddRange((await KeyShare.ReadAllAsync(new LocalDevice(folder.Keys))).Values.OfType<KeyShare>());
             }
-            catch (Exception unreadable) when (RecoveryFolder.IsDiskFault(unreadable))
+            catch (Exception ex) when (RecoveryFolder.IsDiskFault(ex))
             {
                 // Ignore the failure here. The restore reads this disk's key shares again and reports the error.
             }

@@ -58,9 +58,9 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
             using Socket manager = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
             manager.SendTo("READY=1"u8, new UnixDomainSocketEndPoint(socket[0] == '@' ? $"\0{socket[1..]}" : socket));
         }
-        catch (SocketException failure)
+        catch (SocketException exception)
         {
-            Console.Error.WriteLine($"Warning: systemd cannot be told that the server is ready: {failure.Message}");
+            Console.Error.WriteLine($"Warning: systemd cannot be told that the server is ready: {exception.Message}");
         }
     }
 

@@ -70,9 +70,9 @@ internal static class FollowerRewind
 
             return shared;
         }
-        catch (LedgerApiException failure)
+        catch (LedgerApiException ex)
         {
-            throw new OptionException($"--ledger-was-restored: cannot compare with {contact.Url}. {failure.Message} Nothing was changed.");
+            throw new OptionException($"--ledger-was-restored: cannot compare with {contact.Url}. {ex.Message} Nothing was changed.");
         }
     }
 

@@ -75,9 +75,9 @@ internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(opti
         {
             return await ask();
         }
-        catch (Exception failure) when (failure is RequestFailedException or AggregateException or AuthenticationFailedException)
+        catch (Exception ex) when (ex is RequestFailedException or AggregateException or AuthenticationFailedException)
         {
-            throw new IOException($"The ledger in {Place} cannot be used: {failure.GetBaseException().Message.Split('\n')[0]}", failure);
+            throw new IOException($"The ledger in {Place} cannot be used: {ex.GetBaseException().Message.Split('\n')[0]}", ex);
         }
     }
 }

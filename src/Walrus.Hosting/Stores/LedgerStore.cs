@@ -43,7 +43,7 @@ internal abstract class LedgerStore(ServerOptions options)
         {
             return await journal.GetHeadAsync(cancellationToken) > 0;
         }
-        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        catch (StorageException ex) when (ex is JournalCorruptedException or StorageFormatException)
         {
             return true;
         }
@@ -62,7 +62,7 @@ internal abstract class LedgerStore(ServerOptions options)
         {
             return $"A running server writes the ledger in {Place}";
         }
-        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        catch (StorageException ex) when (ex is JournalCorruptedException or StorageFormatException)
         {
             // The lock is acquired before the journal is validated, so this failure means that no other process holds the lock.
             return null;
@@ -179,9 +179,9 @@ internal sealed class PostgresLedgerStore(ServerOptions options) : LedgerStore(o
 #pragma warning restore CA2100
             return await command.ExecuteScalarAsync(cancellationToken);
         }
-        catch (NpgsqlException failure)
+        catch (NpgsqlException exception)
         {
-            throw new IOException($"The ledger in {Place} cannot be used: {failure.Message.TrimEnd('.')}.", failure);
+            throw new IOException($"The ledger in {Place} cannot be used: {exception.Message.TrimEnd('.')}.", exception);
         }
     }
 }

@@ -67,7 +67,7 @@ internal sealed class LedgerTraces(ServerOptions options)
                 if (await TraceAsync($"the slivers in {store}", bookmark, () => HoldsAnything(store), cancellationToken) is { } trace)
                     traces.Add(trace with { Folder = store, Last = trace.Last is { } last ? rewound.Correct(last) : null });
             }
-            catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+            catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
             {
                 // One node's disk is unreadable. That node will not open either, which ServerProcess reports.
             }

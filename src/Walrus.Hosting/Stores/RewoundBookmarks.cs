@@ -28,7 +28,7 @@ internal sealed class RewoundBookmarks
                 _targets[lost] = reader.Value<BlockHeader>();
             }
         }
-        catch (Exception damage) when (damage is FormatException or BcsException)
+        catch (Exception ex) when (ex is FormatException or BcsException)
         {
             throw new OptionException($"{_file} is damaged. Delete it, and start again.");
         }

@@ -76,7 +76,7 @@ internal sealed record SavedState(IEnumerable<ReadOnlyMemory<byte>>? Frames, IRe
         {
             return await SnapshotFolders.MatchesAsync(header, journal, cancellationToken);
         }
-        catch (StorageException damage) when (damage is JournalCorruptedException or StorageFormatException)
+        catch (StorageException ex) when (ex is JournalCorruptedException or StorageFormatException)
         {
             return false;
         }

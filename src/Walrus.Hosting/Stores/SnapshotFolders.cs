@@ -66,7 +66,7 @@ internal sealed class SnapshotFolders(string data)
         {
             return await snapshot.ReadHeaderAsync(cancellationToken);
         }
-        catch (Exception damage) when (damage is ProtocolException or StorageException)
+        catch (Exception ex) when (ex is ProtocolException or StorageException)
         {
             return null;
         }

@@ -65,9 +65,9 @@ internal sealed class StateFolder : IStateFolder, IDisposable
         {
             return (new StateFolder(data.State, isExpected: Directory.Exists(data.Events)), null);
         }
-        catch (Exception failure) when ((failure is StateStoreException or StorageException || IsOfFiles(failure)) && IsSmall(data))
+        catch (Exception ex) when ((ex is StateStoreException or StorageException || IsOfFiles(ex)) && IsSmall(data))
         {
-            return (null, failure.Message);
+            return (null, ex.Message);
         }
     }
 
@@ -110,9 +110,9 @@ internal sealed class StateFolder : IStateFolder, IDisposable
             if (failure.NeedsRebuild && File.Exists(Path.Combine(_device.Location, Marker)))
                 _device.Delete(Marker);
         }
-        catch (Exception readOnly) when (IsOfFiles(readOnly))
+        catch (Exception ex) when (IsOfFiles(ex))
         {
-            Failure = new StateStoreException($"{failure.Message} It cannot be discarded: {readOnly.Message}", failure);
+            Failure = new StateStoreException($"{failure.Message} It cannot be discarded: {ex.Message}", failure);
         }
     }
 
@@ -150,9 +150,9 @@ internal sealed class StateFolder : IStateFolder, IDisposable
             else
                 return new RocksStateStore(StorePath);
         }
-        catch (StateStoreException damage) when (damage.NeedsRebuild)
+        catch (StateStoreException ex) when (ex.NeedsRebuild)
         {
-            Loss = damage.Message;
+            Loss = ex.Message;
         }
 
         return null;
@@ -177,9 +177,9 @@ internal sealed class StateFolder : IStateFolder, IDisposable
             _device.Create(Marker).Dispose();
             _device.SyncNames();
         }
-        catch (Exception failure) when (IsOfFiles(failure))
+        catch (Exception ex) when (IsOfFiles(ex))
         {
-            throw new StateStoreException($"The ledger's store in {StorePath} cannot be created: {failure.Message}", failure);
+            throw new StateStoreException($"The ledger's store in {StorePath} cannot be created: {ex.Message}", ex);
         }
 
         _isNew = true;

@@ -100,7 +100,7 @@ internal sealed class StorageFactory(ServerOptions options)
         {
             return connect();
         }
-        catch (Exception error) when (error is ArgumentException or FormatException)
+        catch (Exception ex) when (ex is ArgumentException or FormatException)
         {
             // The original exception's message may contain a password.
             throw new OptionException($"ConnectionStrings:{name} is not a valid connection string.");

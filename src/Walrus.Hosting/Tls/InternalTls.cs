@@ -67,7 +67,7 @@ internal sealed class InternalTls
             await tls.AuthenticateAsClientAsync(options, cancellationToken);
             return tls;
         }
-        catch (Exception failure) when (failure is AuthenticationException or IOException or OperationCanceledException)
+        catch (Exception ex) when (ex is AuthenticationException or IOException or OperationCanceledException)
         {
             await tls.DisposeAsync();
             throw;

@@ -106,7 +106,7 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
             input.AdvanceTo(received.Start);
             return first;
         }
-        catch (Exception gone) when (gone is OperationCanceledException or IOException)
+        catch (Exception ex) when (ex is OperationCanceledException or IOException)
         {
             return null;
         }

@@ -88,9 +88,9 @@ internal sealed class PemCertificate
         {
             return TextFile.Read(path);
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            string cause = Directory.Exists(path) ? "this is a folder, not a file." : unreadable.Message;
+            string cause = Directory.Exists(path) ? "this is a folder, not a file." : ex.Message;
             throw new OptionException($"{option} {path}: {cause}");
         }
     }
@@ -102,9 +102,9 @@ internal sealed class PemCertificate
         {
             chain.ImportFromPem(pem);
         }
-        catch (CryptographicException damaged)
+        catch (CryptographicException exception)
         {
-            throw new OptionException($"--tls-cert {files.Certificate}: a certificate is damaged. {damaged.Message}");
+            throw new OptionException($"--tls-cert {files.Certificate}: a certificate is damaged. {exception.Message}");
         }
 
         // The parser skips an incomplete block, such as the end of a file that is still being written.
@@ -139,7 +139,7 @@ internal sealed class PemCertificate
         {
             return ForServing(X509Certificate2.CreateFromPem(certificate, key));
         }
-        catch (Exception mismatch) when (mismatch is CryptographicException or ArgumentException)
+        catch (Exception ex) when (ex is CryptographicException or ArgumentException)
         {
             throw new OptionException(
                 $"--tls-key {files.Key}: the key does not match the first certificate in {files.Certificate}, or it is damaged.");

@@ -48,12 +48,12 @@ internal sealed class ChainMonitor(Chain chain, KeeperSettings settings, LedgerF
             (_last, Failure) = (reading, null);
             return reading.View;
         }
-        catch (ChainException failure)
+        catch (ChainException exception)
         {
             // An unexpected response may mean that the contracts no longer exist.
-            if (failure is not (RpcException or ChainUnreachableException))
+            if (exception is not (RpcException or ChainUnreachableException))
                 VerifyAgain();
-            Failure = failure;
+            Failure = exception;
             throw;
         }
         finally

@@ -18,7 +18,7 @@ internal sealed class EndowmentReader(Chain chain, KeeperSettings settings)
         {
             return new EndowmentReading(await _escrow.FindEndowmentAsync(id, Hex.OfNumber(final.Number), cancellationToken), final);
         }
-        catch (ChainException failure) when (failure is not ChainUnreachableException)
+        catch (ChainException ex) when (ex is not ChainUnreachableException)
         {
             ChainBlock latest = await chain.GetBlockAsync(Chain.Latest, cancellationToken);
             if (latest.Number <= final.Number)

@@ -73,14 +73,14 @@ internal sealed class EscrowMonitor(
             health.Report(_behind, IsCurrent ? null : $"The keeper is catching up, and has {Progress}. {Consequence}");
             return IsCurrent ? StepResult.Done : StepResult.More;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
             IsCurrent = false;
-            health.Report(_behind, $"{failure.Message} {Consequence}");
+            health.Report(_behind, $"{ex.Message} {Consequence}");
             // The job runner would log the inner exceptions of a chain failure, which may contain the provider's secret URL.
-            if (failure is not ChainException)
+            if (ex is not ChainException)
                 throw;
-            return StepResult.FailedIf(failure.Message);
+            return StepResult.FailedIf(ex.Message);
         }
     }
 

@@ -29,9 +29,9 @@ internal sealed class ServerCheck(Chain chain, KeeperSettings settings, HealthRe
             health.Report(Unsupported, reason);
             return reason is null ? StepResult.Finished : StepResult.FailedIf(reason);
         }
-        catch (ChainException failure)
+        catch (ChainException exception)
         {
-            return StepResult.FailedIf(failure.Message);
+            return StepResult.FailedIf(exception.Message);
         }
     }
 
@@ -62,9 +62,9 @@ internal sealed class ServerCheck(Chain chain, KeeperSettings settings, HealthRe
             {
                 await probe();
             }
-            catch (ChainException failure) when (failure is not ChainUnreachableException)
+            catch (ChainException ex) when (ex is not ChainUnreachableException)
             {
-                missing.Add($"The keeper needs {need}. {failure.Message}");
+                missing.Add($"The keeper needs {need}. {ex.Message}");
             }
         }
     }

@@ -68,9 +68,9 @@ internal sealed class KeeperGrain(
                 sent++;
             return _failure;
         }
-        catch (Exception failure) when (!Stopping.IsCancellationRequested)
+        catch (Exception ex) when (!Stopping.IsCancellationRequested)
         {
-            return failures.Record("Sending transactions", failure);
+            return failures.Record("Sending transactions", ex);
         }
     }
 
@@ -130,9 +130,9 @@ internal sealed class KeeperGrain(
             if (await maintenance.FindCallAsync(view, Stopping) is not null)
                 return true;
         }
-        catch (ChainException failure)
+        catch (ChainException exception)
         {
-            _failure = failures.Record("The light client", failure);
+            _failure = failures.Record("The light client", exception);
         }
 
         return ListPayments(view).Any();
@@ -226,9 +226,9 @@ internal sealed class KeeperGrain(
             _nextWakeUp = clock.GetUtcNow() + WakeUpPause;
             return true;
         }
-        catch (Exception failure) when (failure is not ChainUnreachableException && !Stopping.IsCancellationRequested)
+        catch (Exception ex) when (ex is not ChainUnreachableException && !Stopping.IsCancellationRequested)
         {
-            _failure = failures.Record(work.Name, failure);
+            _failure = failures.Record(work.Name, ex);
             return false;
         }
     }

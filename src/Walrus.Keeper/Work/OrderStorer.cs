@@ -42,9 +42,9 @@ internal sealed class OrderStorer(
                 if (entry is OrderEntry { Staged.IsEmpty: false } order)
                     await StoreAsync(order, cancellationToken);
             }
-            catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
+            catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
             {
-                failure = failures.Record($"The blobs of {Path.GetFileName(entry.Folder)} cannot be read or stored", failed);
+                failure = failures.Record($"The blobs of {Path.GetFileName(entry.Folder)} cannot be read or stored", ex);
             }
         }
 
@@ -60,9 +60,9 @@ internal sealed class OrderStorer(
         {
             entry.List(await blobs.ListAsync(collection, either.Token));
         }
-        catch (InvalidManifestException invalid)
+        catch (InvalidManifestException exception)
         {
-            entry.Decline(invalid.Message);
+            entry.Decline(exception.Message);
         }
     }
 

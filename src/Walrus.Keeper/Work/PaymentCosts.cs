@@ -75,7 +75,7 @@ internal sealed class PaymentCosts(Chain chain, KeeperSettings settings, Network
             byte[] fee = await chain.CallAsync(FeeOracle, AbiValue.Call("getL1Fee(bytes)", SampleData), Chain.Latest, cancellationToken);
             return fee is [] ? null : new AbiReader(fee).Number();
         }
-        catch (RpcException refused) when (refused.Revert is not null)
+        catch (RpcException ex) when (ex.Revert is not null)
         {
             // This chain has a different contract at that address.
             return null;

@@ -40,10 +40,10 @@ public sealed partial record Checkpoint(BlockHeader Header, Certificate Certific
         {
             certificates.Verify(Certificate, committee.Certifying, IntentType.Checkpoint);
         }
-        catch (InvalidCertificateException refused)
+        catch (InvalidCertificateException exception)
         {
             throw new InvalidProofException(
-                ProofFault.InvalidCertificate, $"The checkpoint of block {Header.Height} is not certified: {refused.Message}", refused);
+                ProofFault.InvalidCertificate, $"The checkpoint of block {Header.Height} is not certified: {exception.Message}", exception);
         }
     }
 }

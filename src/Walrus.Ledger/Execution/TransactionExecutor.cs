@@ -81,13 +81,13 @@ internal sealed class TransactionExecutor
             command.Execute(context);
             return null;
         }
-        catch (LedgerException refusal)
+        catch (LedgerException exception)
         {
-            return refusal.Reason;
+            return exception.Reason;
         }
-        catch (InvalidCertificateException refusal)
+        catch (InvalidCertificateException exception)
         {
-            return refusal.Reason;
+            return exception.Reason;
         }
         catch (OverflowException)
         {

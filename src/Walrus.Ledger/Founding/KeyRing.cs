@@ -79,7 +79,7 @@ public sealed class KeyRing
                 ReadAccount(name) ?? (_secret is null ? null : Ed25519Account.FromSeed(Draw(name, AccountPurpose)));
             return account?.Address == address;
         }
-        catch (Exception unusable) when (unusable is IOException or UnauthorizedAccessException or InvalidDataException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             // The process that signs with this key will report the error.
             return false;
@@ -149,9 +149,9 @@ public sealed class KeyRing
         {
             return NetworkKey.FromPem(pem);
         }
-        catch (InvalidKeyException damaged)
+        catch (InvalidKeyException ex)
         {
-            throw new InvalidDataException($"'{file}' is not a network key file: {damaged.Message} Delete it to get a new key.", damaged);
+            throw new InvalidDataException($"'{file}' is not a network key file: {ex.Message} Delete it to get a new key.", ex);
         }
     }
 
@@ -191,10 +191,10 @@ public sealed class KeyRing
         {
             return BlsSecretKey.FromKeyText(text);
         }
-        catch (InvalidKeyException damaged)
+        catch (InvalidKeyException exception)
         {
             throw new InvalidDataException(
-                $"'{file}' is not a protocol key file: {damaged.Message} Restore it from a backup of the keys.", damaged);
+                $"'{file}' is not a protocol key file: {exception.Message} Restore it from a backup of the keys.", exception);
         }
     }
 

@@ -75,7 +75,7 @@ internal sealed record PoolCheck(StakingPool Pool, IReadOnlyList<StakedWal> Posi
         {
             return pool.BalanceAt(epoch);
         }
-        catch (Exception wrong) when (wrong is OverflowException or LedgerException)
+        catch (Exception ex) when (ex is OverflowException or LedgerException)
         {
             return null;
         }

@@ -84,9 +84,9 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
             reader.End();
             return value;
         }
-        catch (Exception damage) when (damage is not (StateStoreException or OperationCanceledException or OutOfMemoryException))
+        catch (Exception ex) when (ex is not (StateStoreException or OperationCanceledException or OutOfMemoryException))
         {
-            throw Unusable($"a value of type {typeof(T).Name} is damaged", damage);
+            throw Unusable($"a value of type {typeof(T).Name} is damaged", ex);
         }
     }
 
@@ -156,14 +156,14 @@ internal sealed class StoreSession(StoreOptions options, IStateView? view = null
         {
             return access();
         }
-        catch (StateStoreException failure)
+        catch (StateStoreException exception)
         {
-            Report(failure);
+            Report(exception);
             throw;
         }
-        catch (Exception failure) when (failure is not OperationCanceledException)
+        catch (Exception ex) when (ex is not OperationCanceledException)
         {
-            throw Report(new StateStoreException($"The ledger's store failed: {failure.Message}", failure));
+            throw Report(new StateStoreException($"The ledger's store failed: {ex.Message}", ex));
         }
     }
 

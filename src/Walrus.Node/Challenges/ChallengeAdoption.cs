@@ -36,10 +36,10 @@ internal sealed partial class ChallengeAdoption(
                 Log.Adopted(logger);
             }
         }
-        catch (Exception refused) when (refused is LedgerRefusedException or LedgerSilentException)
+        catch (Exception ex) when (ex is LedgerRefusedException or LedgerSilentException)
         {
             // The network continues without challenges; the next start tries again.
-            Log.NotAdopted(logger, refused.Message);
+            Log.NotAdopted(logger, ex.Message);
         }
 
         return StepResult.Finished;

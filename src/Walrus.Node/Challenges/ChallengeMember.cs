@@ -157,16 +157,16 @@ public sealed partial class ChallengeMember(
                     return duty.DueMs is { } due ? TimeSpan.FromMilliseconds(due - Math.Min(due, now)) : null;
             }
         }
-        catch (LedgerRefusedException refused)
+        catch (LedgerRefusedException exception)
         {
             // Either the ledger's clock is behind this node's, or the round is over. The next check handles both cases.
-            Log.Refused(logger, node.Name, duty.Step, duty.Epoch, refused.Reason);
+            Log.Refused(logger, node.Name, duty.Step, duty.Epoch, exception.Reason);
             _backoff.RecordRefusal();
             return TimeSpan.Zero;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            Log.Failed(logger, node.Name, duty.Step, duty.Epoch, failure);
+            Log.Failed(logger, node.Name, duty.Step, duty.Epoch, exception);
             return FailurePause;
         }
     }

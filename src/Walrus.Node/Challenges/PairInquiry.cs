@@ -55,7 +55,7 @@ public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNo
         {
             return null;
         }
-        catch (StorageNodeRefusedException refused) when (refused.HttpStatus == 503)
+        catch (StorageNodeRefusedException ex) when (ex.HttpStatus == 503)
         {
             return null;
         }

@@ -48,9 +48,9 @@ internal sealed partial class RecoveryChecks(Func<BlobId, Task<bool>> isRecovera
         {
             return generation == _generation ? await isRecoverable(blob) : null;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            LogFailure(logger, blob, failure);
+            LogFailure(logger, blob, exception);
             return null;
         }
     }

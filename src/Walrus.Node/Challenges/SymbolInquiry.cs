@@ -78,7 +78,7 @@ internal sealed class SymbolInquiry(ISliverStore store, RecoveryChecks recovery,
                 ? null
                 : new ColumnRoots(VerifiedBlobMetadata.Verify(blob, BcsFormat.FromBytes<BlobMetadata>(held.Memory.Span), parameters));
         }
-        catch (Exception unreadable) when (unreadable is StorageException or IOException or ProtocolException)
+        catch (Exception ex) when (ex is StorageException or IOException or ProtocolException)
         {
             // A member that cannot read a blob's metadata abstains on that blob, and still judges the others.
             return null;

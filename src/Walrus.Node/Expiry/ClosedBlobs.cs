@@ -28,7 +28,7 @@ internal sealed class ClosedBlobs(LocalNode node, LedgerReplica replica, LedgerH
             await review.ReviewAsync(node.Store, closed, wereClosed: true, cancellationToken);
             Cursor = next;
         }
-        catch (Exception missed) when (missed is EventsNotKeptException or EventsUnreadableException)
+        catch (Exception ex) when (ex is EventsNotKeptException or EventsUnreadableException)
         {
             audit.Request();
             Cursor = Math.Max(Cursor, retained);

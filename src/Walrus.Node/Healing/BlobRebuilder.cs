@@ -87,9 +87,9 @@ public sealed partial class BlobRebuilder(
             Unreadable.Remove(blob);
             return rebuilt;
         }
-        catch (BlobUnavailableException unavailable)
+        catch (BlobUnavailableException exception)
         {
-            Unreadable.Add(node, unavailable, IsCompact(blob));
+            Unreadable.Add(node, exception, IsCompact(blob));
 
             // A local sliver counts as missing after a read error, but the error may have been temporary. Read such slivers again now, so
             // that the next rebuild can use them.
@@ -97,15 +97,15 @@ public sealed partial class BlobRebuilder(
                 await store.RetryUnreadableAsync(blob);
             throw;
         }
-        catch (InconsistentSliverException inconsistent)
+        catch (InconsistentSliverException exception)
         {
-            Log.Inconsistent(logger, node.Name, blob, inconsistent.Message);
-            await reporter.ReportAsync(node, blob, inconsistent.Proof, cancellation);
+            Log.Inconsistent(logger, node.Name, blob, exception.Message);
+            await reporter.ReportAsync(node, blob, exception.Proof, cancellation);
             return [];
         }
-        catch (InconsistentBlobException inconsistent) when (IsCompact(blob))
+        catch (InconsistentBlobException ex) when (IsCompact(blob))
         {
-            Log.Inconsistent(logger, node.Name, blob, inconsistent.Message);
+            Log.Inconsistent(logger, node.Name, blob, ex.Message);
             await reporter.ReportCompactAsync(node, blob, cancellation);
             return [];
         }
@@ -280,11 +280,11 @@ public sealed partial class BlobRebuilder(
             long cost = SymbolRecovery.CostOf(metadata, ShardsOf(lost).Length);
             await RunStepAsync(node, cost, _ => bySymbols.RecoverAsync(node, metadata, lost, committee, cancellationToken));
         }
-        catch (BlobUnavailableException few) when (!isWholeCheaper)
+        catch (BlobUnavailableException ex) when (!isWholeCheaper)
         {
             // Recovering a primary sliver needs symbols from two thirds of the shards, but reading the whole blob needs slivers from only
             // one third.
-            Log.FewSymbols(logger, node.Name, metadata.BlobId, few.Message);
+            Log.FewSymbols(logger, node.Name, metadata.BlobId, ex.Message);
             if (!await TryWholeAsync(node, metadata, lost, cancellationToken))
                 throw;
         }
@@ -304,14 +304,14 @@ public sealed partial class BlobRebuilder(
             await RunStepAsync(node, bytes, work => byBlob.RebuildAsync(node, metadata, shards, work, cancellationToken));
             return true;
         }
-        catch (Exception wrong) when (wrong is InconsistentBlobException or InvalidSliverException)
+        catch (Exception ex) when (ex is InconsistentBlobException or InvalidSliverException)
         {
-            Log.Inconsistent(logger, node.Name, metadata.BlobId, wrong.Message);
+            Log.Inconsistent(logger, node.Name, metadata.BlobId, ex.Message);
             return false;
         }
-        catch (MemoryBudgetException tooLarge)
+        catch (MemoryBudgetException exception)
         {
-            Log.NoMemory(logger, node.Name, metadata.BlobId, tooLarge.Message);
+            Log.NoMemory(logger, node.Name, metadata.BlobId, exception.Message);
             return false;
         }
     }

@@ -95,9 +95,9 @@ public sealed partial class InconsistencyReporter(
         {
             return await clients.For(member).PostInconsistencyEvidenceAsync(blob, evidence.Axis, evidence.Bytes, cancellationToken);
         }
-        catch (StorageNodeException failure)
+        catch (StorageNodeException exception)
         {
-            Log.NotConfirmed(logger, member.Name, blob, failure.Message);
+            Log.NotConfirmed(logger, member.Name, blob, exception.Message);
             return null;
         }
     }
@@ -108,9 +108,9 @@ public sealed partial class InconsistencyReporter(
         {
             collected.Add(member, signed);
         }
-        catch (ProtocolException other)
+        catch (ProtocolException exception)
         {
-            Log.NotConfirmed(logger, committee.Members[member].Name, blob, other.Message);
+            Log.NotConfirmed(logger, committee.Members[member].Name, blob, exception.Message);
         }
     }
 

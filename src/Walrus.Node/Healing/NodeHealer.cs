@@ -281,10 +281,10 @@ public sealed partial class NodeHealer(
             await HealAsync(blob);
             return Attempt.Healed;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            Log.NotHealed(logger, node.Name, blob, failure);
-            return rebuilder.IsUnrecoverableCompact(blob, failure) ? Attempt.Unrecoverable : Attempt.Failed;
+            Log.NotHealed(logger, node.Name, blob, exception);
+            return rebuilder.IsUnrecoverableCompact(blob, exception) ? Attempt.Unrecoverable : Attempt.Failed;
         }
     }
 

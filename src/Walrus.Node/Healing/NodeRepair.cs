@@ -318,10 +318,10 @@ internal sealed partial class NodeRepair(
                 Record(pass, static cursor => cursor.Suspend());
             return pass.Failure;
         }
-        catch (Exception unreadable)
+        catch (Exception exception)
         {
             // The ledger could not be read. The next pass continues where this one stopped.
-            return unreadable;
+            return exception;
         }
     }
 

@@ -41,9 +41,9 @@ internal sealed partial class RepairDeclarer(
                 await accounts.For(node.Account).SubmitAsync(new TransactionBuilder().Add(declaration), cancellationToken);
                 LogDeclared(logger, node.Name, declaration.Epoch);
             }
-            catch (LedgerRefusedException refused)
+            catch (LedgerRefusedException exception)
             {
-                refusal = $"Node {node.Name} could not declare its repair: {refused.Reason}.";
+                refusal = $"Node {node.Name} could not declare its repair: {exception.Reason}.";
             }
         }
 

@@ -137,16 +137,16 @@ internal sealed partial class RepairPass(
                 return outcome with { Lacking = rebuilt };
             return outcome with { Failure = new IOException($"Blob {blob} is still incomplete after its repair.") };
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             if (IsInterrupted)
-                return outcome with { Failure = failure };
+                return outcome with { Failure = exception };
             if (!IsCertified(blob))
                 return new BlobOutcome(certified.Position);
             return outcome with
             {
-                Failure = failure,
-                IsLost = rebuilder.IsUnrecoverableCompact(blob, failure) || rebuilder.ShowsLoss(failure, repair.Restored, node),
+                Failure = exception,
+                IsLost = rebuilder.IsUnrecoverableCompact(blob, exception) || rebuilder.ShowsLoss(exception, repair.Restored, node),
                 RetryScope = IsCompact(blob) ? RepairScope.Compact : RepairScope.All,
             };
         }

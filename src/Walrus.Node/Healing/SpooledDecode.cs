@@ -78,9 +78,9 @@ internal sealed class SpooledDecode(VerifiedBlobMetadata metadata, SliverFetcher
                 await spool.WriteAsync(sliver.Sliver.Data, cancellationToken);
                 fetched.Add(next);
             }
-            catch (StorageNodeException failure)
+            catch (StorageNodeException exception)
             {
-                _failures.Add(failure);
+                _failures.Add(exception);
             }
         }
 

@@ -64,9 +64,9 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
             _error = null;
             return totals;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            (_failedAt, _error) = (time.GetTimestamp(), failure.Message);
+            (_failedAt, _error) = (time.GetTimestamp(), ex.Message);
             return null;
         }
     }
@@ -103,7 +103,7 @@ internal sealed class StoreScrub(ISliverStore store, TimeSpan pause, TimeProvide
             await _walk.SaveAsync(cursor);
             return true;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             // Keep scrubbing if the cursor cannot be saved, since a restart then only repeats some work. A separate health check reports a
             // full or read-only disk.

@@ -55,13 +55,13 @@ public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, Readin
             await (fitsInMemory ? read.StartWholeAsync(cancellationToken) : read.StartAsync(cancellationToken));
             await EncodeReadAsync(read);
         }
-        catch (Exception wrong) when (fitsInMemory && wrong is InvalidSliverException or InconsistentBlobException)
+        catch (Exception ex) when (fitsInMemory && ex is InvalidSliverException or InconsistentBlobException)
         {
             // Either a node sent wrong data, or the blob is inconsistent. A verified read distinguishes the two cases.
             await using BlobRead read = await reader.OpenAsync(metadata, committee, null, ConsistencyCheck.Default, cancellationToken);
             await EncodeReadAsync(read);
         }
-        catch (Exception failure) when (!fitsInMemory && failure is InvalidSliverException or MemoryBudgetException)
+        catch (Exception ex) when (!fitsInMemory && ex is InvalidSliverException or MemoryBudgetException)
         {
             // Either a node sent wrong data, or too many slivers are missing to stream the blob. Decode from verified slivers instead.
             SliverFetcher fetcher = reader.CreateFetcher(metadata, committee, self, pool);

@@ -57,9 +57,9 @@ internal static class ConsensusEndpoints
         {
             await handler(context, caller);
         }
-        catch (ProtocolException malformed)
+        catch (ProtocolException exception)
         {
-            throw RefusalException.Malformed($"Invalid body: {malformed.Message}");
+            throw RefusalException.Malformed($"Invalid body: {exception.Message}");
         }
     }
 

@@ -114,9 +114,9 @@ internal sealed class MigrationHandlers(IStorageNode node, RequestBodies bodies,
         {
             return BcsFormat.FromBytes<SignedMessage>(body);
         }
-        catch (ProtocolException malformed)
+        catch (ProtocolException exception)
         {
-            throw RefusalException.Malformed($"the body is not a signed message: {malformed.Message}");
+            throw RefusalException.Malformed($"the body is not a signed message: {exception.Message}");
         }
     }
 

@@ -25,25 +25,25 @@ internal sealed partial class RefusalGuard(ILogger logger)
         {
             await handler(context);
         }
-        catch (Exception e)
-            when (e is OperationCanceledException or ConnectionAbortedException && context.RequestAborted.IsCancellationRequested)
+        catch (Exception ex)
+            when (ex is OperationCanceledException or ConnectionAbortedException && context.RequestAborted.IsCancellationRequested)
         {
             // The client has disconnected, so no response is sent.
             context.Abort();
         }
-        catch (Exception e) when (!context.Response.HasStarted)
+        catch (Exception ex) when (!context.Response.HasStarted)
         {
-            RefusalException refusal = RefusalFor(context, e);
+            RefusalException refusal = RefusalFor(context, ex);
             if (refusal.StatusCode is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
                 context.Response.Headers.RetryAfter = "1";
             await (refusal.Envelope is { } envelope
                 ? context.ErrorAsync(envelope)
                 : context.TextAsync(refusal.StatusCode, refusal.Message));
         }
-        catch (Exception e)
+        catch (Exception exception)
         {
             // Abort the connection, so that the client does not mistake a truncated response for a complete one.
-            LogFailure(logger, context.Request.Method, context.Request.Path, context.TraceIdentifier, e);
+            LogFailure(logger, context.Request.Method, context.Request.Path, context.TraceIdentifier, exception);
             context.Abort();
         }
     };

@@ -69,11 +69,11 @@ internal sealed partial class FollowedLedger(
             await node.Bookmark.WriteAsync(BcsFormat.ToBytes(head));
             (_saved, _moved, _isStuck) = (changes, time.GetTimestamp(), false);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             // The earlier bookmark is still valid. The write is retried at the next block.
             if (!_isStuck)
-                Log.NotMoved(logger, node.Name, failure.Message);
+                Log.NotMoved(logger, node.Name, ex.Message);
             _isStuck = true;
         }
     }

@@ -227,11 +227,11 @@ internal sealed partial class NodeAttester(
         {
             await submitters.For(node.Account).SubmitAsync(new TransactionBuilder().Add(new EpochSyncDone(me.NodeId, epoch)));
         }
-        catch (LedgerRefusedException refused)
+        catch (LedgerRefusedException exception)
         {
             // Another activation attested, or the epoch has changed. The next wake-up checks again.
-            Log.NotAttested(logger, node.Name, epoch, refused.Reason);
-            if (refused.Reason is Reason.ENotOwner or Reason.ENotInCommittee)
+            Log.NotAttested(logger, node.Name, epoch, exception.Reason);
+            if (exception.Reason is Reason.ENotOwner or Reason.ENotInCommittee)
                 _refusedIn = epoch;
         }
     }

@@ -236,10 +236,10 @@ internal sealed partial class NodeDriver(LocalNode node, LedgerWakeUps wakeUps, 
             node.FollowingFailure = null;
             return true;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            node.FollowingFailure = failure.Message;
-            Log.NotWoken(logger, node.Name, failure);
+            node.FollowingFailure = exception.Message;
+            Log.NotWoken(logger, node.Name, exception);
             return false;
         }
     }

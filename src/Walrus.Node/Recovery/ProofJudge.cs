@@ -34,9 +34,9 @@ internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, Committe
             else
                 await work.RunAsync(() => InconsistencyProof.FromBytes(proof.Span, axis).Verify(metadata), cancellationToken);
         }
-        catch (ProtocolException invalid)
+        catch (ProtocolException exception)
         {
-            throw new StorageNodeRefusalException(StorageNodeReason.InvalidProof, invalid.Message);
+            throw new StorageNodeRefusalException(StorageNodeReason.InvalidProof, exception.Message);
         }
 
         node.ThrowIfStopped();

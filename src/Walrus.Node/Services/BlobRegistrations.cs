@@ -76,9 +76,9 @@ internal sealed class BlobRegistrations(LocalNode node, LedgerReplica replica, P
         {
             await catchingUp;
         }
-        catch (LedgerBehindException behind)
+        catch (LedgerBehindException exception)
         {
-            throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, behind.Message);
+            throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, exception.Message);
         }
     }
 

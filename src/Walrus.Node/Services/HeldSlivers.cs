@@ -229,9 +229,9 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
             // A response that exceeds the whole budget is sent alone.
             return await _answers.TakeAsync(Math.Min(bytes, _answers.TotalBytes), AnswerWait, cancellationToken);
         }
-        catch (MemoryBudgetException exhausted)
+        catch (MemoryBudgetException exception)
         {
-            throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, exhausted.Message);
+            throw new StorageNodeRefusalException(StorageNodeReason.Unavailable, exception.Message);
         }
     }
 

@@ -209,9 +209,9 @@ internal sealed partial class SliverIntake
             if (_replica.Read(machine => machine.IsRegistered(blob)))
                 await Pending.StoreAsync(blob);
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            Log.PendingLost(_logger, blob, failure);
+            Log.PendingLost(_logger, blob, exception);
         }
         finally
         {
@@ -236,9 +236,9 @@ internal sealed partial class SliverIntake
         {
             return VerifiedBlobMetadata.Verify(blob, ParseMetadata(metadata.Span), _parameters);
         }
-        catch (InvalidMetadataException invalid)
+        catch (InvalidMetadataException exception)
         {
-            throw Refuse(StorageNodeReason.InvalidMetadata, invalid.Message);
+            throw Refuse(StorageNodeReason.InvalidMetadata, exception.Message);
         }
     }
 
@@ -259,14 +259,14 @@ internal sealed partial class SliverIntake
         {
             return BcsFormat.FromBytes<BlobMetadata>(metadata);
         }
-        catch (BcsException malformed)
+        catch (BcsException exception)
         {
             throw IsOtherEncoding(metadata)
                 ? Refuse(
                     StorageNodeReason.UnsupportedEncodingType,
                     $"encoding type {metadata[1]} is not supported: the network uses RS2 ({(byte)EncodingType.RS2})"
                         + $" and compact ({(byte)EncodingType.Compact})")
-                : Refuse(StorageNodeReason.InvalidContentType, $"the body is not blob metadata in BCS: {malformed.Message}");
+                : Refuse(StorageNodeReason.InvalidContentType, $"the body is not blob metadata in BCS: {exception.Message}");
         }
     }
 
@@ -285,9 +285,9 @@ internal sealed partial class SliverIntake
                 StorageNodeReason.SliverIndexMismatch,
                 $"the sliver has index {sliver.Index}; the {key.Axis.WireName()} sliver of pair {pair} has index {expected}");
         }
-        catch (BcsException malformed)
+        catch (BcsException exception)
         {
-            throw Refuse(StorageNodeReason.InvalidSliver, $"the body is not a sliver in BCS: {malformed.Message}");
+            throw Refuse(StorageNodeReason.InvalidSliver, $"the body is not a sliver in BCS: {exception.Message}");
         }
     }
 
@@ -297,9 +297,9 @@ internal sealed partial class SliverIntake
         {
             return body.IsEmpty ? throw new BcsException("It is empty.") : SliverBundle.Parse(body, _parameters);
         }
-        catch (BcsException malformed)
+        catch (BcsException exception)
         {
-            throw Refuse(StorageNodeReason.InvalidSliver, $"the body is not a bundle of slivers: {malformed.Message}");
+            throw Refuse(StorageNodeReason.InvalidSliver, $"the body is not a bundle of slivers: {exception.Message}");
         }
     }
 

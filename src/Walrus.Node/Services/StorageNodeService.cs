@@ -166,10 +166,10 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
             await _intake.PutOwnBundleAsync(metadata, bundle);
             return await ConfirmUnsignedAsync(metadata.BlobId, persistence);
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             // Do not log the failure here. The uploader retries over HTTP, and that request logs the failure and returns its cause.
-            trace?.SetStatus(ActivityStatusCode.Error, failure.Message);
+            trace?.SetStatus(ActivityStatusCode.Error, exception.Message);
             return null;
         }
     }
@@ -181,10 +181,10 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         {
             return await ConfirmUnsignedAsync(blob, persistence);
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             // The uploader retries over HTTP, where the failure is logged and its cause is returned.
-            trace?.SetStatus(ActivityStatusCode.Error, failure.Message);
+            trace?.SetStatus(ActivityStatusCode.Error, exception.Message);
             return null;
         }
     }
@@ -326,9 +326,9 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         {
             await (blob is { } one ? _pause.WaitAsync(one, cancellationToken) : _pause.WaitForAllAsync(cancellationToken));
         }
-        catch (ReadsPausedException paused)
+        catch (ReadsPausedException exception)
         {
-            throw Refuse(StorageNodeReason.Unavailable, paused.Message);
+            throw Refuse(StorageNodeReason.Unavailable, exception.Message);
         }
     }
 

@@ -90,10 +90,10 @@ internal sealed partial class BundleTransfer(
             tally.Transferred(bundle.Metadata, fetched.Sliver.Axis);
             return bundle.Slivers.Add(fetched.Sliver);
         }
-        catch (Exception failure) when (failure is StorageNodeException or OperationCanceledException)
+        catch (Exception ex) when (ex is StorageNodeException or OperationCanceledException)
         {
-            if (owner.RecordFailure(failure, clock.Underlying.GetElapsedTime(started)))
-                Log.Avoided(logger, owner.Name, failure.Message);
+            if (owner.RecordFailure(ex, clock.Underlying.GetElapsedTime(started)))
+                Log.Avoided(logger, owner.Name, ex.Message);
             return null;
         }
     }

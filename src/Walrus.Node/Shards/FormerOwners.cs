@@ -71,7 +71,7 @@ internal sealed class FormerOwners(LedgerReplica replica, CommitteeDirectory com
             NodeHealth health = await clients.For(node).GetHealthAsync(detailed: true, timeout);
             return [.. (health.ShardDetail?.Other ?? []).Select(static other => other.Shard).Distinct()];
         }
-        catch (Exception failure) when (failure is StorageNodeException or OperationCanceledException)
+        catch (Exception ex) when (ex is StorageNodeException or OperationCanceledException)
         {
             // Most former members are no longer running. Their data is recovered from other nodes instead.
             return [];

@@ -137,7 +137,7 @@ internal sealed class HandoverJob(
             await work.RunAsync(() => signed.Verify(signer.Key), cancellationToken);
             return signed.SerializedMessage.Span.SequenceEqual(new ProtocolMessage(committee.Epoch, expected).ToBytes());
         }
-        catch (Exception failure) when (failure is StorageNodeException or ProtocolException)
+        catch (Exception ex) when (ex is StorageNodeException or ProtocolException)
         {
             return false;
         }

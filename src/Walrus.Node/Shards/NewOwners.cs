@@ -38,9 +38,9 @@ internal sealed partial class NewOwners(
             return shards.Intersect(
                 from shard in health.ShardDetail?.Owned ?? [] where shard.Status == ShardHealthStatus.Ready select shard.Shard);
         }
-        catch (Exception failure) when (failure is StorageNodeException or OperationCanceledException)
+        catch (Exception ex) when (ex is StorageNodeException or OperationCanceledException)
         {
-            LogSilent(logger, owner.Name, failure.Message);
+            LogSilent(logger, owner.Name, ex.Message);
             return [];
         }
     }

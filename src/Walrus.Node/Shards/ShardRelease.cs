@@ -21,10 +21,10 @@ internal sealed partial class ShardRelease(NewOwners owners, IGrainFactory grain
             {
                 hasDeleted |= await grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard)).ReleaseAsync(restored);
             }
-            catch (StoreUnwritableException refusal)
+            catch (StoreUnwritableException exception)
             {
                 // Only log the failure, so that a failed deletion does not prevent the node from attesting.
-                LogRefused(logger, node.Name, shard, refusal.Message);
+                LogRefused(logger, node.Name, shard, exception.Message);
             }
         }
 

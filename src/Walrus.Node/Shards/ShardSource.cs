@@ -63,9 +63,9 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
                 ? request
                 : throw new InvalidMessageException($"The message is for epoch {epoch}, the request in it for epoch {request.Epoch}.");
         }
-        catch (ProtocolException invalid)
+        catch (ProtocolException exception)
         {
-            throw Refuse(StorageNodeReason.MessageVerificationFailed, invalid.Message);
+            throw Refuse(StorageNodeReason.MessageVerificationFailed, exception.Message);
         }
     }
 
@@ -75,9 +75,9 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
         {
             await work.RunAsync(() => signed.Verify(sender), cancellationToken);
         }
-        catch (ProtocolException invalid)
+        catch (ProtocolException exception)
         {
-            throw Refuse(StorageNodeReason.MessageVerificationFailed, invalid.Message);
+            throw Refuse(StorageNodeReason.MessageVerificationFailed, exception.Message);
         }
     }
 

@@ -57,7 +57,7 @@ internal sealed partial class AccountRefill(
                 await submitters.For(parts.Treasury!).SubmitWithNonceAsync(refill.Commands, refill.Nonce, cancellationToken);
                 LogRefilled(refill.Installments * InstallmentWal, account, refill.LeftAfter * InstallmentWal);
             }
-            catch (LedgerRefusedException refused) when (refused.Reason == Reason.EWrongNonce && ++lostRaces < MaxLostRaces)
+            catch (LedgerRefusedException ex) when (ex.Reason == Reason.EWrongNonce && ++lostRaces < MaxLostRaces)
             {
                 await replica.RequireCaughtUpAsync(cancellationToken);
             }

@@ -240,7 +240,7 @@ public sealed class AccountSubmitter
             if (Grain is not null)
                 return await (mayGuess ? LeaseOrGuessAsync(Grain) : Grain.LeaseNonceAsync(LedgerNonce));
         }
-        catch (Exception lost) when (LostActor.IsLost(lost))
+        catch (Exception ex) when (LostActor.IsLost(ex))
         {
             // Guessing is safe. If another process took the nonce, the ledger rejects the transaction and it is signed again.
         }
@@ -293,7 +293,7 @@ public sealed class AccountSubmitter
             if (Grain is not null)
                 await Grain.ReleaseNonceAsync(nonce);
         }
-        catch (Exception lost) when (LostActor.IsLost(lost))
+        catch (Exception ex) when (LostActor.IsLost(ex))
         {
             // Ignore the failure, because the lease expires anyway.
         }
@@ -312,16 +312,16 @@ public sealed class AccountSubmitter
                 _replica.Answering.Clear();
                 return reply;
             }
-            catch (Exception unknown) when (unknown is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+            catch (Exception ex) when (ex is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
                 // Restart the outage timer if the ledger has advanced. A call to an old orderer can fail long after a new one starts.
                 if (_replica.Position != still.Position)
                     still = (_replica.Position, _time.GetTimestamp());
                 if (_time.GetElapsedTime(still.Since) > NormalPause)
                     _replica.RecordSilence(
-                        unknown is JournalLockedException ? unknown : new TimeoutException($"{Orderer} is unreachable."));
-                if (unknown is LedgerHaltedException || _time.GetElapsedTime(started) > Limit)
-                    throw new LedgerSilentException(unknown);
+                        ex is JournalLockedException ? ex : new TimeoutException($"{Orderer} is unreachable."));
+                if (ex is LedgerHaltedException || _time.GetElapsedTime(started) > Limit)
+                    throw new LedgerSilentException(ex);
             }
 
             await Task.Delay(RetryPause, _time, cancellationToken);

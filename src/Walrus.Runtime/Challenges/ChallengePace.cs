@@ -62,7 +62,7 @@ public sealed class ChallengePace(
         {
             return await grains.GetGrain<INodeGrain>(node).SettleChallengeAsync(position);
         }
-        catch (Exception gone) when (gone is NodeUnavailableException || LostActor.IsLost(gone))
+        catch (Exception ex) when (ex is NodeUnavailableException || LostActor.IsLost(ex))
         {
             // A node that is down takes no part in the challenge.
             return false;

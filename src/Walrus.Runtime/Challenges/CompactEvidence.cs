@@ -73,7 +73,7 @@ internal sealed class CompactEvidence(
         {
             _unreachable.Add(member.NodeId);
         }
-        catch (Exception refused) when (refused is StorageNodeException or ProtocolException)
+        catch (Exception ex) when (ex is StorageNodeException or ProtocolException)
         {
             // Another member may provide the metadata. Otherwise, the transcript does not show that this symbol is wrong.
         }

@@ -77,7 +77,7 @@ public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory co
                 ? new TranscriptSymbol(cell.Blob.Id, BcsFormat.ToBytes(symbol), metadata.Memory[Bytes32.Length..].ToArray())
                 : null;
         }
-        catch (Exception nothing) when (nothing is StorageNodeException or BcsException)
+        catch (Exception ex) when (ex is StorageNodeException or BcsException)
         {
             // Treat a malformed symbol like a missing one, because it proves nothing.
             return null;

@@ -73,9 +73,9 @@ public sealed partial class TranscriptKeeper(
         {
             await TryGatherAsync(cancellationToken);
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            Log.Failed(logger, failure);
+            Log.Failed(logger, ex);
         }
     }
 
@@ -124,9 +124,9 @@ public sealed partial class TranscriptKeeper(
             _files.Write(transcript);
             _unsaved = null;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            _unsaved = new Unsaved(transcript, failure);
+            _unsaved = new Unsaved(transcript, ex);
         }
     }
 

@@ -122,11 +122,11 @@ public sealed class AvailabilityProver(
             for (int i = 0; i < batch.Count; i++)
                 batch[i].Done.TrySetResult((checkpoint, evidence[i]));
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             foreach (Request request in batch)
-                request.Done.TrySetException(failure as ProofUnavailableException ?? new ProofUnavailableException(failure.Message));
-            if (failure is not ProofUnavailableException)
+                request.Done.TrySetException(exception as ProofUnavailableException ?? new ProofUnavailableException(exception.Message));
+            if (exception is not ProofUnavailableException)
                 throw;
         }
     }

@@ -53,10 +53,10 @@ public sealed partial class CheckpointGatherer(
         {
             return node is null ? null : await node.GetCheckpointSignatureAsync(height, cancellationToken);
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             // A node that is down or sends an invalid response is treated as not having signed.
-            Log.NotSigned(logger, node?.Url, height, failure);
+            Log.NotSigned(logger, node?.Url, height, exception);
             return null;
         }
     }

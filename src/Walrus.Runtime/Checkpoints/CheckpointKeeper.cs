@@ -113,10 +113,10 @@ public sealed partial class CheckpointKeeper(
             _isJournalVerified = true;
         }
         // An IOException is not fatal, because the journal may become readable again.
-        catch (Exception failure) when (failure is not IOException && !stopping.IsCancellationRequested)
+        catch (Exception ex) when (ex is not IOException && !stopping.IsCancellationRequested)
         {
             HasFailed = true;
-            Log.Refused(logger, failure);
+            Log.Refused(logger, ex);
             throw;
         }
     }

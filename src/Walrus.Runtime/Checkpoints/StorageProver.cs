@@ -149,10 +149,10 @@ internal sealed partial class StorageProver(
                     ? new Response(member, signed, null)
                     : new Response(member, null, $"node {id} signed another message");
             }
-            catch (Exception failure) when (failure is LedgerApiException or OperationCanceledException)
+            catch (Exception ex) when (ex is LedgerApiException or OperationCanceledException)
             {
-                Log.NotSigned(logger, node.Url, failure);
-                return new Response(member, null, failure is LedgerApiException ? failure.Message : null);
+                Log.NotSigned(logger, node.Url, ex);
+                return new Response(member, null, ex is LedgerApiException ? ex.Message : null);
             }
         }
     }

@@ -73,14 +73,14 @@ internal sealed partial class ClockVoter(
             await accounts.For(node.Account).SubmitAsync(new TransactionBuilder().Add(command), cancellationToken);
             return true;
         }
-        catch (LedgerRefusedException refused) when (refused.Reason is Reason.EObjectNotFound or Reason.EInvalidParameterValue)
+        catch (LedgerRefusedException ex) when (ex.Reason is Reason.EObjectNotFound or Reason.EInvalidParameterValue)
         {
             // Usually the proposal has already passed without this node. If the step is still due, delay the retry.
             return !replica.Read(FindSteps).Contains((node, command));
         }
-        catch (Exception failure) when (failure is LedgerRefusedException or LedgerSilentException)
+        catch (Exception ex) when (ex is LedgerRefusedException or LedgerSilentException)
         {
-            Log.NotVoted(logger, node.Name, failure.Message);
+            Log.NotVoted(logger, node.Name, ex.Message);
             return false;
         }
     }

@@ -112,10 +112,10 @@ internal sealed class ConsensusIo(PeerLinks links, LoopEvents events, IGrainFact
         {
             await work();
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             if (!Stopping.IsCancellationRequested)
-                events.Post(new LoopEvent.Failed(failure));
+                events.Post(new LoopEvent.Failed(exception));
         }
     });
 }

@@ -154,9 +154,9 @@ public sealed class LocalNode
                 _rotated.Add(later);
             KeyFailure = null;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            KeyFailure = failure.Message;
+            KeyFailure = ex.Message;
         }
     }
 }

@@ -42,7 +42,7 @@ public static class LostActor
             {
                 return await call().WaitAsync(cancellation);
             }
-            catch (Exception lost) when (IsLost(lost) && !cancellation.IsCancellationRequested && time.GetElapsedTime(started) < Limit)
+            catch (Exception ex) when (IsLost(ex) && !cancellation.IsCancellationRequested && time.GetElapsedTime(started) < Limit)
             {
                 await Task.Delay(Pause, time, cancellation);
             }

@@ -44,9 +44,9 @@ internal static class PolicyDocument
                 ? Array.ConvertAll(statements, statement => read(StatementFields(statement, names)))
                 : throw Malformed("A policy needs at least one Statement.");
         }
-        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
+        catch (Exception ex) when (ex is JsonException or InvalidOperationException)
         {
-            throw Malformed($"The policy is not valid JSON. {invalid.Message}");
+            throw Malformed($"The policy is not valid JSON. {ex.Message}");
         }
     }
 

@@ -150,14 +150,14 @@ internal abstract class CatalogBackup
             using ISqlEngine engine = OpenEngine();
             return await use(engine);
         }
-        catch (DbException damage) when (damage is SqliteException { SqliteErrorCode: SqliteCorrupt or SqliteNotADatabase }
+        catch (DbException ex) when (ex is SqliteException { SqliteErrorCode: SqliteCorrupt or SqliteNotADatabase }
             or PostgresException { SqlState: PostgresErrorCodes.DataCorrupted or PostgresErrorCodes.UndefinedTable })
         {
-            throw new InvalidDataException($"S3's names in {Place} are damaged: {damage.Message}", damage);
+            throw new InvalidDataException($"S3's names in {Place} are damaged: {ex.Message}", ex);
         }
-        catch (Exception failure) when (failure is DbException or S3Exception)
+        catch (Exception ex) when (ex is DbException or S3Exception)
         {
-            throw new IOException($"S3's names in {Place} cannot be used: {failure.Message}", failure);
+            throw new IOException($"S3's names in {Place} cannot be used: {ex.Message}", ex);
         }
     }
 

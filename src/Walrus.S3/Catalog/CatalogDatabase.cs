@@ -102,10 +102,10 @@ internal sealed class CatalogDatabase(
             Enqueue(pending);
             await _silence.WaitAsync(pending.Done.Task);
         }
-        catch (SilentDatabaseException silent)
+        catch (SilentDatabaseException exception)
         {
             pending.Done.TrySetCanceled(CancellationToken.None);
-            throw RecordFailure(Unreadable, silent);
+            throw RecordFailure(Unreadable, exception);
         }
     }
 
@@ -126,9 +126,9 @@ internal sealed class CatalogDatabase(
             health.Report(Unreadable, null);
             return await reading;
         }
-        catch (DbException failure)
+        catch (DbException exception)
         {
-            throw RecordFailure(Unreadable, failure);
+            throw RecordFailure(Unreadable, exception);
         }
 
         async Task<T> RunAsync()
@@ -171,10 +171,10 @@ internal sealed class CatalogDatabase(
                 foreach (PendingWrite[] batch in writes.Chunk(MaxWritesPerCommit))
                     await CommitAsync(batch);
             }
-            catch (Exception failure)
+            catch (Exception exception)
             {
                 // Fail the later batches too, because each would wait for the same timeout.
-                Exception answer = failure is DbException database ? RecordFailure(Unwritable, database) : failure;
+                Exception answer = exception is DbException database ? RecordFailure(Unwritable, database) : exception;
                 Array.ForEach(writes, write => write.Done.TrySetException(answer));
             }
 
@@ -222,7 +222,7 @@ internal sealed class CatalogDatabase(
         {
             await (write.Outcome = ApplyAsync(db, write));
         }
-        catch (Exception refusal) when (refusal is not DbException)
+        catch (Exception ex) when (ex is not DbException)
         {
             db.Execute("ROLLBACK TO one");
             db.Events.Truncate(earlierEvents);
@@ -276,9 +276,9 @@ internal sealed class CatalogDatabase(
             _lastSnapshot = 0;
             _isUpgraded = version == CatalogSchema.Version;
         }
-        catch (S3Exception wrong)
+        catch (S3Exception exception)
         {
-            health.Report(Unreadable, wrong.Message);
+            health.Report(Unreadable, exception.Message);
             throw;
         }
     }

@@ -184,9 +184,9 @@ internal sealed partial class BlobAccount(
         {
             await refill.TopUpAsync(Address, balance, CancellationToken.None);
         }
-        catch (Exception failure) when (failure is LedgerRefusedException or LedgerSilentException)
+        catch (Exception ex) when (ex is LedgerRefusedException or LedgerSilentException)
         {
-            LogNotRefilled(failure.Message);
+            LogNotRefilled(ex.Message);
         }
     }
 

@@ -102,7 +102,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
             {
                 return await network.TryStoreAsync(blob, isRetry: attempt > 1, cancellationToken);
             }
-            catch (LedgerRefusedException full) when (full.Reason == Reason.EStorageExceeded)
+            catch (LedgerRefusedException ex) when (ex.Reason == Reason.EStorageExceeded)
             {
                 if (attempt == MaxAttempts)
                     throw budget.Refuse(demand, new Shortage(demand.Bytes, IsOnDisks: false), advice: null);

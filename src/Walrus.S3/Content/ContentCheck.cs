@@ -51,9 +51,9 @@ internal sealed class ContentCheck(CatalogDatabase catalog, ContentReader reader
             await reader.CopyStoredAsync(extent, new ByteRange(0, extent.Length), static _ => ValueTask.CompletedTask, cancellationToken);
             return null;
         }
-        catch (Exception failure) when (failure is BlobUnavailableException or RefusalException or ProtocolException)
+        catch (Exception ex) when (ex is BlobUnavailableException or RefusalException or ProtocolException)
         {
-            return failure.Message;
+            return ex.Message;
         }
     }
 }

@@ -78,9 +78,9 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
                 await CopyStoredAsync(extent, new ByteRange(0, extent.Length), part => bytes.WriteAsync(part, stop), stop);
                 results[index] = bytes.GetBuffer();
             }
-            catch (Exception lost) when (IsUnreadable(lost))
+            catch (Exception ex) when (IsUnreadable(ex))
             {
-                unreadable[extent.Location?.Blob ?? default] = lost;
+                unreadable[extent.Location?.Blob ?? default] = ex;
             }
         });
         return results;
@@ -125,7 +125,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
         {
             await read(extent, range, CountAsync, cancellationToken);
         }
-        catch (Exception lost) when (extent.Id != 0 && IsUnreadable(lost))
+        catch (Exception ex) when (extent.Id != 0 && IsUnreadable(ex))
         {
             List<Extent> current = await catalog.QueryAsync(db => db.FindExtentsAsync([extent.Id]));
             if (current is not [{ Location: { } place } moved] || place.Object == extent.Location!.Object)
@@ -150,7 +150,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
             await DecryptAsync(extent, range, CopyUnverifiedAsync, CountAsync, cancellationToken);
             return copied;
         }
-        catch (Exception lie) when (offered == copied && lie is AuthenticationTagMismatchException or ProtocolException)
+        catch (Exception ex) when (offered == copied && ex is AuthenticationTagMismatchException or ProtocolException)
         {
             return copied;
         }

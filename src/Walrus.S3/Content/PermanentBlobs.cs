@@ -90,7 +90,7 @@ internal sealed class PermanentBlobs(
         {
             return await writer.StoreAsync(again, cancellationToken);
         }
-        catch (Exception lacking) when (absent.WasNeeded && lacking is IOException or InsufficientConfirmationsException)
+        catch (Exception ex) when (absent.WasNeeded && ex is IOException or InsufficientConfirmationsException)
         {
             // A retry reuses the registration from the first attempt.
             await using BlobSpool bytes = new(space);

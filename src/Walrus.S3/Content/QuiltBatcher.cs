@@ -104,9 +104,9 @@ internal abstract class Batcher<TItem, TResult>
                 foreach ((Waiting waiting, TResult result) in batch.Zip(await StoreBatchAsync([.. batch.Select(static next => next.Item)])))
                     waiting.Stored.SetResult(result);
             }
-            catch (Exception failure)
+            catch (Exception exception)
             {
-                batch.ForEach(waiting => waiting.Stored.SetException(failure));
+                batch.ForEach(waiting => waiting.Stored.SetException(exception));
             }
         }
     }

@@ -57,9 +57,9 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
             return await nodes.For(member).Bundles.TryListAsync(subject.Blob, subject.Committee.Parameters.Shards, cancellationToken)
                 ?? await AskForEachSliverAsync(subject, member, cancellationToken);
         }
-        catch (StorageNodeException failure)
+        catch (StorageNodeException exception)
         {
-            if (failure is NodeUnreachableException)
+            if (exception is NodeUnreachableException)
                 _unreachable[member.NodeId] = true;
             return null;
         }

@@ -44,7 +44,7 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
                     else
                         return await register(Assemble(pieces, size, out ObjectArgument space), space);
                 }
-                catch (LedgerRefusedException stale) when (IsStalePlan(stale.Reason))
+                catch (LedgerRefusedException ex) when (IsStalePlan(ex.Reason))
                 {
                     conflicts++;
                 }
@@ -88,7 +88,7 @@ internal sealed class SpareSpace(BlobAccount account) : ISpaceSource
             await account.SubmitAsync(commands, cancellationToken);
             return commands.Length;
         }
-        catch (LedgerRefusedException stale) when (IsStalePlan(stale.Reason))
+        catch (LedgerRefusedException ex) when (IsStalePlan(ex.Reason))
         {
             return 0;
         }

@@ -64,7 +64,7 @@ internal sealed class AccountEvents(BlobAccount account, LedgerReplica replica, 
         {
             return await history.ReadAsync(from, limit, cancellationToken);
         }
-        catch (Exception gap) when (gap is EventsNotKeptException or EventsUnreadableException)
+        catch (Exception ex) when (ex is EventsNotKeptException or EventsUnreadableException)
         {
             // The reconciler logs the missing events and runs an audit instead.
             return [];

@@ -72,9 +72,9 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
             await snapshots.TakeIfChangedAsync(cancellationToken);
             return null;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            return failure.Message;
+            return ex.Message;
         }
     }
 }

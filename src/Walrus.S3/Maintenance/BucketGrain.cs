@@ -108,12 +108,12 @@ internal sealed class BucketGrain(
             _failures.Remove(task);
             return items;
         }
-        catch (Exception failure) when (!lifetime.ApplicationStopping.IsCancellationRequested)
+        catch (Exception ex) when (!lifetime.ApplicationStopping.IsCancellationRequested)
         {
             metrics.CountTask(task, "failed", 1);
-            health.LogFailure(task, Bucket, failure);
-            health.RecordTask(task, Bucket, failure.Message);
-            _failures[task] = (failures + 1, clock.GetUtcNow() + retryPause * (1 << Math.Min(failures, 3)), failure.Message);
+            health.LogFailure(task, Bucket, ex);
+            health.RecordTask(task, Bucket, ex.Message);
+            _failures[task] = (failures + 1, clock.GetUtcNow() + retryPause * (1 << Math.Min(failures, 3)), ex.Message);
             return 0;
         }
     }

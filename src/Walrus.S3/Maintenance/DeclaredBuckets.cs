@@ -91,9 +91,9 @@ internal sealed partial class DeclaredBuckets(
             _exist = true;
             health.RecordTask(TaskName, BlobTable.NoBucket, failure: null);
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            health.RecordTask(TaskName, BlobTable.NoBucket, failure.Message);
+            health.RecordTask(TaskName, BlobTable.NoBucket, ex.Message);
             throw;
         }
     }

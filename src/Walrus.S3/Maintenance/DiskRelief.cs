@@ -128,7 +128,7 @@ internal sealed class DiskRelief(
             await snapshots.TakeIfChangedAsync(cancellationToken);
             return true;
         }
-        catch (Exception failure) when (IsForLackOfSpace(failure))
+        catch (Exception ex) when (IsForLackOfSpace(ex))
         {
             return false;
         }

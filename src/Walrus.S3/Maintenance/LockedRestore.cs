@@ -88,9 +88,9 @@ internal sealed class LockedRestore(
                 {
                     restored.Add((version, await write));
                 }
-                catch (S3Exception refusal)
+                catch (S3Exception exception)
                 {
-                    problems.Add($"{version.Record.BucketName}/{version.Record.Key}: {refusal.Message}");
+                    problems.Add($"{version.Record.BucketName}/{version.Record.Key}: {exception.Message}");
                 }
             }
         }
@@ -166,9 +166,9 @@ internal sealed class LockedRestore(
                 await locker.SecureAsync(version, cancellationToken);
                 Interlocked.Increment(ref _secured);
             }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
             {
-                failures.Enqueue(failure.Message);
+                failures.Enqueue(ex.Message);
             }
         }
     }

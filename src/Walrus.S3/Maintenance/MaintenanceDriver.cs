@@ -100,10 +100,10 @@ internal sealed partial class MaintenanceDriver(
             Task saving = Task.Run(() => Snapshots.TakeIfChangedAsync(abandoned), abandoned);
             await saving.WaitAsync(StopTimeout, clock.Underlying, cancellationToken);
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             await abandon.CancelAsync();
-            LogUnsaved(failure.Message);
+            LogUnsaved(exception.Message);
         }
     }
 
@@ -137,12 +137,12 @@ internal sealed partial class MaintenanceDriver(
             Health.RecordTask(TaskName, BlobTable.NoBucket, failure: null);
             return hasWorked ? StepResult.More : StepResult.Done;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
             services.GetRequiredService<S3Metrics>().CountTask(TaskName, "failed", 1);
 
             // The catalog reports its own failures.
-            Health.RecordTask(TaskName, BlobTable.NoBucket, failure is S3Exception ? null : failure.Message);
+            Health.RecordTask(TaskName, BlobTable.NoBucket, ex is S3Exception ? null : ex.Message);
             throw;
         }
     }

@@ -167,9 +167,9 @@ internal sealed class ObjectMaintenance(
                 await EncryptAsync(bucket, version, cancellationToken);
             return null;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            return failure.Message;
+            return ex.Message;
         }
     }
 

@@ -74,13 +74,13 @@ internal sealed class RecordSearch(
             (QuiltIndex index, byte[] file) = await network.ReadFileAsync(quilt.Id, LockRecord.FileName, cancellationToken);
             return quilt with { Index = index, Records = LockRecord.Open(key, file) };
         }
-        catch (Exception forged) when (forged is ProtocolException or InvalidDataException or CryptographicException or JsonException)
+        catch (Exception ex) when (ex is ProtocolException or InvalidDataException or CryptographicException or JsonException)
         {
             return quilt with { Records = [null] };
         }
-        catch (Exception unreadable) when (unreadable is BlobUnavailableException or RefusalException)
+        catch (Exception ex) when (ex is BlobUnavailableException or RefusalException)
         {
-            return quilt with { Failure = unreadable.Message };
+            return quilt with { Failure = ex.Message };
         }
     }
 

@@ -51,9 +51,9 @@ internal sealed class RenewalDriver(
             await rescue.StepAsync(cancellationToken);
             RecordResult(failure: null);
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            RecordResult(failure.Message);
+            RecordResult(ex.Message);
             throw;
         }
     }
@@ -75,9 +75,9 @@ internal sealed class RenewalDriver(
         {
             return await grain.RenewAsync().WaitAsync(cancellationToken);
         }
-        catch (Exception lost) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            RecordResult(lost.Message);
+            RecordResult(ex.Message);
             throw;
         }
     }

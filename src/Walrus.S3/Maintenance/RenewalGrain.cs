@@ -37,11 +37,11 @@ internal sealed class RenewalGrain(
                 return await renewals.RunRoundAsync(stopping);
             });
         }
-        catch (Exception failure) when (!stopping.IsCancellationRequested)
+        catch (Exception ex) when (!stopping.IsCancellationRequested)
         {
             // The caller may be in another process, and not every exception can be serialized.
-            health.LogFailure(BlobRenewals.TaskName, BlobTable.NoBucket, failure);
-            return failure.Message;
+            health.LogFailure(BlobRenewals.TaskName, BlobTable.NoBucket, ex);
+            return ex.Message;
         }
     }
 }

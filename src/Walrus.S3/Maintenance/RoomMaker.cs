@@ -40,10 +40,10 @@ internal sealed partial class RoomMaker(
         {
             await merger.MergeBeforeAsync(upload, lifetime.ApplicationStopping);
         }
-        catch (Exception failure) when (failure is S3Exception || ContentReader.IsUnreadable(failure))
+        catch (Exception ex) when (ex is S3Exception || ContentReader.IsUnreadable(ex))
         {
             // Only log the failure, because the upload may still fit. Maintenance retries the merge, and reports any further failure.
-            LogNotMoved(failure.Message);
+            LogNotMoved(ex.Message);
         }
     }
 
@@ -69,15 +69,15 @@ internal sealed partial class RoomMaker(
         {
             return await move > 0;
         }
-        catch (S3Exception refusal) when (refusal.IsOutOfRoom)
+        catch (S3Exception ex) when (ex.IsOutOfRoom)
         {
             // Continue with the next step, which may need less space.
-            LogNotMoved(refusal.Message);
+            LogNotMoved(ex.Message);
             return false;
         }
-        catch (Exception failure) when (ContentReader.IsUnreadable(failure))
+        catch (Exception ex) when (ContentReader.IsUnreadable(ex))
         {
-            throw S3Exception.SlowDown($"The network is full, and a blob could not be read to make room: {failure.Message}");
+            throw S3Exception.SlowDown($"The network is full, and a blob could not be read to make room: {ex.Message}");
         }
     }
 

@@ -81,15 +81,15 @@ internal sealed class WebhookClient(S3Setup setup, NetworkClock clock) : IDispos
             using HttpResponseMessage response = await _http.Value.SendAsync(request, either.Token);
             return Attempt.Of((int)response.StatusCode);
         }
-        catch (ProxiedRequestException page) when (page.StatusCode is { } status && target.Url.Scheme == Uri.UriSchemeHttp)
+        catch (ProxiedRequestException ex) when (ex.StatusCode is { } status && target.Url.Scheme == Uri.UriSchemeHttp)
         {
             // Treat the status as the webhook's own response. If a proxy is used, our HTTP handler blames it for HTML error pages, but a
             // webhook can send them too.
             return Attempt.Of((int)status);
         }
-        catch (Exception failure) when (ConnectionFailure.IsBrokenOrTimedOut(failure, cancellationToken))
+        catch (Exception ex) when (ConnectionFailure.IsBrokenOrTimedOut(ex, cancellationToken))
         {
-            return Describe(failure);
+            return Describe(ex);
         }
     }
 

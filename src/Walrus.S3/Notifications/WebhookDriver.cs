@@ -78,10 +78,10 @@ internal sealed partial class WebhookDriver(
             _failures.TryRemove(target, out _);
             return pause;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            if (_failures.TryAdd(target, $"The events of the webhook '{target}' cannot be sent: {failure.Message}"))
-                LogFailed(target, failure);
+            if (_failures.TryAdd(target, $"The events of the webhook '{target}' cannot be sent: {ex.Message}"))
+                LogFailed(target, ex);
             return PauseAfterFailure;
         }
     }

@@ -57,15 +57,15 @@ internal sealed partial class S3Api(
             if (request.Caller.Key is null && FindUnreadBody(http) is { } ignored && !budget.TryPayForRest(http))
                 ignored.MaxRequestBodySize = 0;
         }
-        catch (Exception gone) when (http.RequestAborted.IsCancellationRequested || gone is ConnectionResetException)
+        catch (Exception ex) when (http.RequestAborted.IsCancellationRequested || ex is ConnectionResetException)
         {
             status = StatusCodes.Status499ClientClosedRequest;
             http.Abort();
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            refusal = Translate(failure);
-            status = await (request?.Caller.Key is null ? RefuseStrangerAsync(http, name, failure) : RefuseAsync(http, name, failure));
+            refusal = Translate(exception);
+            status = await (request?.Caller.Key is null ? RefuseStrangerAsync(http, name, exception) : RefuseAsync(http, name, exception));
         }
 
         TimeSpan duration = Stopwatch.GetElapsedTime(start);

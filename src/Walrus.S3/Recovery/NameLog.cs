@@ -96,9 +96,9 @@ internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapsh
         {
             return key.Open(PurposeAt(offset), reader.ReadBytes(Math.Clamp(reader.ReadInt32(), 0, MaxSealedBytes)));
         }
-        catch (Exception damage) when (damage is CryptographicException or EndOfStreamException)
+        catch (Exception ex) when (ex is CryptographicException or EndOfStreamException)
         {
-            throw new InvalidDataException($"The copy of S3's names is damaged at byte {offset}, or needs another buckets.key.", damage);
+            throw new InvalidDataException($"The copy of S3's names is damaged at byte {offset}, or needs another buckets.key.", ex);
         }
     }
 

@@ -78,7 +78,7 @@ internal sealed class ChunkSource(ClientDependencies parts)
         {
             await parts.Client.ReadRangeAsync(blob, offset, destination, cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException refused) when (refused.Error == WalrusError.PaymentRequired && parts.Account is not null)
+        catch (WalrusException ex) when (ex.Error == WalrusError.PaymentRequired && parts.Account is not null)
         {
             Stream content = await BuyOnceAsync(parts.Account, blob, cancellationToken).ConfigureAwait(false);
             lock (_bought)
@@ -131,9 +131,9 @@ internal sealed class ChunkSource(ClientDependencies parts)
                 ? (new Manifest(id, ManifestRoot.Parse(bytes), FetchAsync, new PageCache(CachedPageBytes)), bytes.Length)
                 : (null, bytes.Length);
         }
-        catch (InvalidManifestException invalid)
+        catch (InvalidManifestException exception)
         {
-            throw GatewayConnection.Translate(invalid)!;
+            throw GatewayConnection.Translate(exception)!;
         }
     }
 

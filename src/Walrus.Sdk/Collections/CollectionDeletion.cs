@@ -30,9 +30,9 @@ internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Ac
         {
             return await FindSurvivorsAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException unknown)
+        catch (WalrusException exception)
         {
-            warn($"The collection is deleted, but what stays readable is unknown. {unknown.Message}");
+            warn($"The collection is deleted, but what stays readable is unknown. {exception.Message}");
             return new DeletedCollection(_copies.Length, [], [], []);
         }
     }
@@ -100,7 +100,7 @@ internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Ac
             Manifest manifest = await _source.OpenAsync(collection, cancellationToken).ConfigureAwait(false);
             return new Contents(collection, [.. manifest.Root.Blobs.Select(static blob => blob.Id)], manifest);
         }
-        catch (WalrusException refused) when (refused.IsBlocked)
+        catch (WalrusException ex) when (ex.IsBlocked)
         {
             return new Contents(collection, await ListBlockedPacksAsync(collection, cancellationToken).ConfigureAwait(false), null);
         }
@@ -117,10 +117,10 @@ internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Ac
             var listed = await parts.Gateway.GetAsync<BlockedCollectionBody>(path, cancellationToken).ConfigureAwait(false);
             return [.. listed.Blobs.Except([collection])];
         }
-        catch (WalrusException unknown) when (unknown.Error is WalrusError.Refused or WalrusError.NotFound)
+        catch (WalrusException ex) when (ex.Error is WalrusError.Refused or WalrusError.NotFound)
         {
             // Unless the whole network blocks the other collection, another gateway may still serve it.
-            if (collection != id && !unknown.IsBlocked)
+            if (collection != id && !ex.IsBlocked)
                 throw Refused("It is blocked, and its packs are unknown. Delete it first, or use another gateway.");
             string effect = collection == id ? "They stay until they expire." : $"It loses any that it shares with {id}.";
             warn($"Collection {collection} is blocked, and its packs are unknown. {effect}");
@@ -134,15 +134,15 @@ internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Ac
         {
             return await OpenAsync(other, cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException none)
-            when (none is { Error: WalrusError.NotFound } or { InnerException: InvalidManifestException { IsOfLaterVersion: false } })
+        catch (WalrusException ex)
+            when (ex is { Error: WalrusError.NotFound } or { InnerException: InvalidManifestException { IsOfLaterVersion: false } })
         {
             // The collection has expired, or another account transferred an object that is marked as a collection but is not one.
             return null;
         }
-        catch (WalrusException unknown)
+        catch (WalrusException ex)
         {
-            throw new WalrusException(unknown.Error, $"Nothing was deleted: collection {other} may share blobs with it. {unknown.Message}");
+            throw new WalrusException(ex.Error, $"Nothing was deleted: collection {other} may share blobs with it. {ex.Message}");
         }
     }
 
@@ -164,9 +164,9 @@ internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Ac
             if (leftovers.Count > 0)
                 warn($"Shared packs still hold bytes of removed, renamed or changed files: {DeletedCollection.NameSome(leftovers)}.");
         }
-        catch (Exception unreadable) when (unreadable is WalrusException or InvalidManifestException)
+        catch (Exception ex) when (ex is WalrusException or InvalidManifestException)
         {
-            warn($"The report of files that stay readable may be incomplete. {unreadable.Message}");
+            warn($"The report of files that stay readable may be incomplete. {ex.Message}");
         }
     }
 

@@ -92,9 +92,9 @@ internal sealed class KeepPlan
             long unused = manifest.Root.Blobs.Sum(static blob => blob.Size) - used.Sum(static chunk => (long)chunk.Length);
             return unused > 0 ? $"This also keeps {unused} bytes of removed or changed files. To drop them, publish again first." : null;
         }
-        catch (Exception unreadable) when (unreadable is WalrusException or InvalidManifestException)
+        catch (Exception ex) when (ex is WalrusException or InvalidManifestException)
         {
-            return $"The packs were not checked for removed files. {unreadable.Message}";
+            return $"The packs were not checked for removed files. {ex.Message}";
         }
     }
 

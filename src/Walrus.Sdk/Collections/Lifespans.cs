@@ -76,11 +76,11 @@ internal sealed class Lifespans(ClientDependencies parts)
         {
             manifest = await _source.OpenAsync(root.BlobId, cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException unreadable)
+        catch (WalrusException exception)
         {
             // A blocked or damaged version must not break a listing, or prevent its site from moving to another version.
-            bool hasPrice = unreadable.Error == WalrusError.PaymentRequired;
-            return ofRoot with { ManifestFailure = hasPrice ? "Reading its manifest has a price." : unreadable.Message };
+            bool hasPrice = exception.Error == WalrusError.PaymentRequired;
+            return ofRoot with { ManifestFailure = hasPrice ? "Reading its manifest has a price." : exception.Message };
         }
 
         HoldingsBody all = await _holdings.GetAsync(manifest.Blobs, cancellationToken).ConfigureAwait(false);

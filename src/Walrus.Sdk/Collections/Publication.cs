@@ -201,15 +201,15 @@ internal sealed class Publication
             if (_options.AllowLeftovers && _need.IsPermanent)
                 warn("Leftovers of removed or changed files become permanent with this version.");
         }
-        catch (WalrusException busy) when (busy is { IsTransient: true, LacksSlivers: false } && !knowsEncoding)
+        catch (WalrusException ex) when (ex is { IsTransient: true, LacksSlivers: false } && !knowsEncoding)
         {
             // Do not fall back to the full encoding here. If the collection was compact, that would triple its cost.
             string advice = "The previous version's encoding is unknown. Try again, or specify the encoding.";
-            throw new WalrusException(busy.Error, $"{advice} {busy.Message}", busy);
+            throw new WalrusException(ex.Error, $"{advice} {ex.Message}", ex);
         }
-        catch (Exception unreadable) when (unreadable is WalrusException or InvalidManifestException)
+        catch (Exception ex) when (ex is WalrusException or InvalidManifestException)
         {
-            warn($"Everything counts as new, because the previous version is not used. {unreadable.Message}");
+            warn($"Everything counts as new, because the previous version is not used. {ex.Message}");
         }
     }
 

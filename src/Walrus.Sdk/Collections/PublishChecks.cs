@@ -140,7 +140,7 @@ internal static partial class PublishChecks
 
             return expected.ReadByte() < 0;
         }
-        catch (Exception damaged) when (damaged is InvalidDataException or InvalidOperationException)
+        catch (Exception ex) when (ex is InvalidDataException or InvalidOperationException)
         {
             return false;
         }

@@ -52,10 +52,10 @@ internal sealed class BlobStream : SeekableReadStream
             _downloadPosition = Position + count;
             return count;
         }
-        catch (IOException broken)
+        catch (IOException exception)
         {
             throw new WalrusException(
-                WalrusError.Unavailable, $"The read failed at byte {Position} of {Length}: {broken.Message}", broken);
+                WalrusError.Unavailable, $"The read failed at byte {Position} of {Length}: {exception.Message}", exception);
         }
     }
 

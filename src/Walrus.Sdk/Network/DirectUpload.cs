@@ -40,9 +40,9 @@ internal sealed class DirectUpload(
         {
             return await gateway.RetryAsync(() => CertifyAsync(id, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
-        catch (WalrusException failure)
+        catch (WalrusException exception)
         {
-            failure.MayHavePaid = true;
+            exception.MayHavePaid = true;
             throw;
         }
     }
@@ -83,11 +83,11 @@ internal sealed class DirectUpload(
             await account.SubmitAsync(new TransactionBuilder().Add(certify), cancellationToken).ConfigureAwait(false);
             return stored;
         }
-        catch (WalrusException refused) when (refused.Error == WalrusError.Refused)
+        catch (WalrusException ex) when (ex.Error == WalrusError.Refused)
         {
             if ((await ProveAsync(cancellationToken).ConfigureAwait(false)).Statement.Epoch == committee.Epoch)
                 throw;
-            throw new WalrusException(WalrusError.Unavailable, $"Epoch {committee.Epoch} ended before the blob was certified.", refused);
+            throw new WalrusException(WalrusError.Unavailable, $"Epoch {committee.Epoch} ended before the blob was certified.", ex);
         }
     }
 

@@ -105,7 +105,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
             {
                 return await work().ConfigureAwait(false);
             }
-            catch (Exception failure) when (Translate(failure) is { } known)
+            catch (Exception ex) when (Translate(ex) is { } known)
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 bool mayWait = known.IsHeld && options.MaxAttempts > 1;
@@ -165,9 +165,9 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
                 if (!await each.MoveNextAsync())
                     break;
             }
-            catch (Exception failure) when (failure is LedgerApiException or InvalidManifestException)
+            catch (Exception ex) when (ex is LedgerApiException or InvalidManifestException)
             {
-                throw Translate(failure)!;
+                throw Translate(ex)!;
             }
 
             yield return each.Current;
@@ -181,9 +181,9 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         {
             return await work.ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is InvalidManifestException or CollectionTooLargeException)
+        catch (Exception ex) when (ex is InvalidManifestException or CollectionTooLargeException)
         {
-            throw Translate(failure)!;
+            throw Translate(ex)!;
         }
     }
 

@@ -99,9 +99,9 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
                     WalrusError.VerificationFailed,
                     $"The gateway reports that blob {blob} was {report}, but the ledger's proof does not show it.");
         }
-        catch (WalrusException failure)
+        catch (WalrusException exception)
         {
-            failure.MayHavePaid = true;
+            exception.MayHavePaid = true;
             throw;
         }
     }
@@ -133,11 +133,11 @@ internal sealed class VerifiedNetwork : IStorageNodeConnector, IMeterFactory
         {
             return ReadCommittee(info.RootElement, _light.Trusted);
         }
-        catch (Exception malformed) when (malformed is ArgumentException or FormatException
+        catch (Exception ex) when (ex is ArgumentException or FormatException
             or InvalidOperationException or KeyNotFoundException or OverflowException)
         {
             throw new WalrusException(
-                WalrusError.VerificationFailed, $"The gateway's list of storage nodes is invalid: {malformed.Message}", malformed);
+                WalrusError.VerificationFailed, $"The gateway's list of storage nodes is invalid: {ex.Message}", ex);
         }
     }
 

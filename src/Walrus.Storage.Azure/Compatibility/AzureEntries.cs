@@ -22,7 +22,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
         {
             return await UploadAsync(key, bytes.Whole, new BlobRequestConditions { IfNoneMatch = ETag.All }, cancellationToken);
         }
-        catch (RequestFailedException error) when (AzureErrors.IsConditionNotMet(error))
+        catch (RequestFailedException ex) when (AzureErrors.IsConditionNotMet(ex))
         {
             return null;
         }
@@ -46,7 +46,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
             if (read == bytes.Whole.Length && await result.Content.ReadAsync(new byte[1], cancellationToken) == 0 && IsEntry(bytes, key))
                 return bytes;
         }
-        catch (RequestFailedException error) when (error.Status == 404)
+        catch (RequestFailedException ex) when (ex.Status == 404)
         {
             // Another caller has deleted the entry.
         }
@@ -67,7 +67,7 @@ internal sealed class AzureEntries(BlobContainerClient container, AzureNames nam
             await Blob(key)
                 .DeleteIfExistsAsync(conditions: new BlobRequestConditions { IfMatch = tag }, cancellationToken: cancellationToken);
         }
-        catch (RequestFailedException error) when (error.Status == 412)
+        catch (RequestFailedException ex) when (ex.Status == 412)
         {
             // The entry has been replaced in the meantime.
         }

@@ -47,9 +47,9 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
             await held.LoadAsync(cancellationToken);
             return new AzureSliverStore(container, prefix, newId, held);
         }
-        catch (Exception error) when (AzureErrors.IsFailure(error))
+        catch (Exception ex) when (AzureErrors.IsFailure(ex))
         {
-            throw new StoreUnreachableException(AzureErrors.Describe(container.Uri, error), error);
+            throw new StoreUnreachableException(AzureErrors.Describe(container.Uri, ex), ex);
         }
     }
 
@@ -196,9 +196,9 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
             Interlocked.Increment(ref _damaged);
             await holdings.Entries.DeleteAsync(key, held.Tag, cancellationToken);
         }
-        catch (Exception error) when (AzureErrors.IsFailure(error))
+        catch (Exception ex) when (AzureErrors.IsFailure(ex))
         {
-            throw new StoreUnreachableException(AzureErrors.Describe(_container.Uri, error), error);
+            throw new StoreUnreachableException(AzureErrors.Describe(_container.Uri, ex), ex);
         }
         throw key.Corrupted(inner: null);
     }
@@ -269,10 +269,10 @@ public sealed class AzureSliverStore : ISliverStore, IBitRot, IEndIndex
             _refusal = null;
             return result;
         }
-        catch (Exception error) when (AzureErrors.IsFailure(error))
+        catch (Exception ex) when (AzureErrors.IsFailure(ex))
         {
-            _refusal = AzureErrors.Describe(_container.Uri, error);
-            throw new StoreUnwritableException(_container.Uri.GetLeftPart(UriPartial.Path), _refusal, error);
+            _refusal = AzureErrors.Describe(_container.Uri, ex);
+            throw new StoreUnwritableException(_container.Uri.GetLeftPart(UriPartial.Path), _refusal, ex);
         }
     }
 }

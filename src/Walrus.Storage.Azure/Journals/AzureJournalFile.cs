@@ -59,7 +59,7 @@ internal sealed class AzureJournalFile(AppendBlobClient blob) : IStorageFile
                 var options = new BlobDownloadOptions { Range = new HttpRange(offset, length) };
                 return (await blob.DownloadContentAsync(options, cancellationToken)).Value.Content.ToArray();
             }
-            catch (RequestFailedException error) when (error.Status == 416)
+            catch (RequestFailedException ex) when (ex.Status == 416)
             {
                 // The range is past the end of the blob.
                 return [];

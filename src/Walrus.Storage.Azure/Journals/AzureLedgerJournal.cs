@@ -53,9 +53,9 @@ public sealed class AzureLedgerJournal : ILedgerJournal
             Publish(_tail.End.Position);
             return _tail.End.Position;
         }
-        catch (Exception error) when (error is not IOException && AzureErrors.IsFailure(error))
+        catch (Exception ex) when (ex is not IOException && AzureErrors.IsFailure(ex))
         {
-            throw AzureErrors.Unreachable(_segments.Where, error);
+            throw AzureErrors.Unreachable(_segments.Where, ex);
         }
         finally
         {
@@ -207,9 +207,9 @@ public sealed class AzureLedgerJournal : ILedgerJournal
             tail.Advance(bytes, end, blocks);
             _index.Add(end);
         }
-        catch (Exception error) when (AzureErrors.IsFailure(error))
+        catch (Exception ex) when (AzureErrors.IsFailure(ex))
         {
-            throw new JournalUnknownOutcomeException(head, error);
+            throw new JournalUnknownOutcomeException(head, ex);
         }
         _isOutcomeUnknown = false;
         Publish(tail.End.Position);

@@ -67,7 +67,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
                 return Know(number, head);
             return read == 0 ? null : throw Corrupted(number, 0, "the segment's header is incomplete or damaged");
         }
-        catch (IOException error) when (error.InnerException is RequestFailedException { Status: 404 })
+        catch (IOException ex) when (ex.InnerException is RequestFailedException { Status: 404 })
         {
             return null;
         }
@@ -82,7 +82,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
         {
             await blob.CreateAsync(new AppendBlobCreateOptions { Conditions = new AppendBlobRequestConditions { IfNoneMatch = ETag.All } });
         }
-        catch (RequestFailedException error) when (AzureErrors.IsConditionNotMet(error))
+        catch (RequestFailedException ex) when (AzureErrors.IsConditionNotMet(ex))
         {
             // The blob exists but may still be empty. The first writer to append a header wins.
         }
@@ -105,7 +105,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
             await blob.AppendBlockAsync(stream, new AppendBlobAppendBlockOptions { Conditions = conditions }, cancellationToken);
             return true;
         }
-        catch (RequestFailedException error) when (error.Status == 412)
+        catch (RequestFailedException ex) when (ex.Status == 412)
         {
             // The client's retry may have conflicted with its own first attempt, whose response was lost. Compare the bytes to find out.
             byte[] there = new byte[block.Length];
@@ -127,7 +127,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
                 sealedNow = await AppendAsync(number, length, AzureSegmentHead.Seal, cancellationToken);
             }
         }
-        catch (RequestFailedException error) when (error.ErrorCode == "BlockCountExceedsLimit")
+        catch (RequestFailedException ex) when (ex.ErrorCode == "BlockCountExceedsLimit")
         {
             // The blob is full, so it cannot be appended to anyway.
         }
@@ -161,7 +161,7 @@ internal sealed class AzureSegments(BlobContainerClient container, string prefix
                     numbers.Add(number);
             }
         }
-        catch (RequestFailedException error) when (error.ErrorCode == BlobErrorCode.ContainerNotFound)
+        catch (RequestFailedException ex) when (ex.ErrorCode == BlobErrorCode.ContainerNotFound)
         {
             return [];
         }

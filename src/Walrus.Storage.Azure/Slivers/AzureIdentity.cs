@@ -20,7 +20,7 @@ internal sealed class AzureIdentity(BlobClient blob)
                     ? storeId
                     : throw new StorageFormatException($"{blob.Name} is not the identity of a sliver store.");
             }
-            catch (RequestFailedException error) when (error.Status == 404)
+            catch (RequestFailedException ex) when (ex.Status == 404)
             {
                 await TryCreateAsync(newId(), cancellationToken);
             }
@@ -38,7 +38,7 @@ internal sealed class AzureIdentity(BlobClient blob)
             var options = new BlobUploadOptions { Conditions = new BlobRequestConditions { IfNoneMatch = ETag.All } };
             await blob.UploadAsync(BinaryData.FromBytes(LogFormat.Header(storeId, number: 0)), options, cancellationToken);
         }
-        catch (RequestFailedException error) when (AzureErrors.IsConditionNotMet(error))
+        catch (RequestFailedException ex) when (AzureErrors.IsConditionNotMet(ex))
         {
             // Another process created the blob first, so the next read returns its id.
         }

@@ -18,13 +18,13 @@ public sealed class AzureLedgerBookmark(BlobContainerClient container, string pr
         {
             return (await _blob.DownloadContentAsync(cancellationToken)).Value.Content.ToMemory();
         }
-        catch (RequestFailedException error) when (error.Status == 404)
+        catch (RequestFailedException ex) when (ex.Status == 404)
         {
             return null;
         }
-        catch (Exception error) when (AzureErrors.IsFailure(error))
+        catch (Exception ex) when (AzureErrors.IsFailure(ex))
         {
-            throw AzureErrors.Unreachable(_blob.Uri, error);
+            throw AzureErrors.Unreachable(_blob.Uri, ex);
         }
     }
 
@@ -35,9 +35,9 @@ public sealed class AzureLedgerBookmark(BlobContainerClient container, string pr
         {
             await _blob.UploadAsync(BinaryData.FromBytes(place), overwrite: true, cancellationToken);
         }
-        catch (Exception error) when (AzureErrors.IsFailure(error))
+        catch (Exception ex) when (AzureErrors.IsFailure(ex))
         {
-            throw AzureErrors.Unreachable(_blob.Uri, error);
+            throw AzureErrors.Unreachable(_blob.Uri, ex);
         }
     }
 }

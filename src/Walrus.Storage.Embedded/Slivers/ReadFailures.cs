@@ -83,7 +83,7 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
                 : null;
             return payload is not null;
         }
-        catch (Exception error) when (error is IOException or StoreUnreachableException)
+        catch (Exception ex) when (ex is IOException or StoreUnreachableException)
         {
             return false;
         }
@@ -126,9 +126,9 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
                     return null;
             }
         }
-        catch (IOException error)
+        catch (IOException exception)
         {
-            cause = error;
+            cause = exception;
         }
 
         bool isDropped = isCorrupt ? await writer.DeleteCorruptAsync(key, location) : await writer.HideAsync(key, location);
@@ -185,9 +185,9 @@ internal sealed class ReadFailures(IStorageDevice device, StoreWriter writer)
             bool isIntact = LogFormat.TryRead(header.AsSpan(0, read), name, number, out Guid owner) && owner == writer.Log.StoreId;
             return isIntact ? null : new IOException($"It returns wrong bytes for {name}.");
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            return error;
+            return ex;
         }
     }
 }

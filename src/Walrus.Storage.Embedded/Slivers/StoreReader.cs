@@ -217,7 +217,7 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
                 ? await LogRecords.ReadAsync(segment, key, location, log.Seed, cancellationToken)
                 : null;
         }
-        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        catch (Exception ex) when (ex is IOException or ObjectDisposedException)
         {
             // The caller finds out whether the sector is bad, the disk is failing, or the segment has just been removed.
             return null;
@@ -234,9 +234,9 @@ internal sealed class StoreReader(StoreWriter writer, ReadFailures failures)
         {
             return writer.Log.Find(segment) is { } found ? await read(found.File) : default;
         }
-        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        catch (Exception ex) when (ex is IOException or ObjectDisposedException)
         {
-            if (error is IOException)
+            if (ex is IOException)
                 failures.RecordError(segment);
 
             // The caller then reads each sliver individually, which distinguishes damage from a removed segment.

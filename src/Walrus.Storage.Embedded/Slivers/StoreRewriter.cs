@@ -104,8 +104,8 @@ internal sealed class StoreRewriter : IAsyncDisposable
             await RewriteAsync(_closing.Token);
             return true;
         }
-        catch (Exception error)
-            when (error is StorageException or IOException or UnauthorizedAccessException or IndexFailedException
+        catch (Exception ex)
+            when (ex is StorageException or IOException or UnauthorizedAccessException or IndexFailedException
                 or ObjectDisposedException)
         {
             // Writers already report a full or failing disk. After a wipe, the old segments no longer exist.

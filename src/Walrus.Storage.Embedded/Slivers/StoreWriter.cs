@@ -206,7 +206,7 @@ internal sealed class StoreWriter : IAsyncDisposable
             await FlushAsync();
             await Queue.RunAsync(PersistIndexAsync);
         }
-        catch (Exception error) when (error is StorageException or IOException or UnauthorizedAccessException or IndexFailedException)
+        catch (Exception ex) when (ex is StorageException or IOException or UnauthorizedAccessException or IndexFailedException)
         {
             // The error can be ignored: only flushed writes are guaranteed to be durable, and the next start brings the index up to date.
         }
@@ -272,10 +272,10 @@ internal sealed class StoreWriter : IAsyncDisposable
             await AppendForCallerAsync(await Index.QueryInOrderAsync(contents => SelectNew(contents, requests)));
             requests.ForEach(static request => request.SetResult(request.Accepted));
         }
-        catch (Exception error)
+        catch (Exception exception)
         {
             // Keep the writer running, and fail only the puts in this batch.
-            requests.ForEach(request => request.SetException(error));
+            requests.ForEach(request => request.SetException(exception));
         }
         _entries.Clear();
     }
@@ -312,9 +312,9 @@ internal sealed class StoreWriter : IAsyncDisposable
                 _refusal = null;
             return removed;
         }
-        catch (StoreUnwritableException error)
+        catch (StoreUnwritableException exception)
         {
-            _refusal = error.Message;
+            _refusal = exception.Message;
             throw;
         }
     }
@@ -332,7 +332,7 @@ internal sealed class StoreWriter : IAsyncDisposable
             {
                 return erased + await AppendForCallerAsync(notes);
             }
-            catch (StoreUnwritableException full) when (full.InnerException is { } cause && DiskFull.Is(cause))
+            catch (StoreUnwritableException ex) when (ex.InnerException is { } cause && DiskFull.Is(cause))
             {
                 int before = erased;
                 foreach (LogEntry note in notes.Where(static note => note.Kind == LogRecordKind.DeleteBlob))
@@ -370,12 +370,12 @@ internal sealed class StoreWriter : IAsyncDisposable
         {
             return await _log.SyncAsync();
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            string reason = $"syncing failed: {error.Message}";
+            string reason = $"syncing failed: {ex.Message}";
             _log.Broken = reason;
             await Queue.RunAsync(RollBackAsync);
-            throw new StoreUnwritableException(_device.Location, reason, error);
+            throw new StoreUnwritableException(_device.Location, reason, ex);
         }
     }
 
@@ -412,9 +412,9 @@ internal sealed class StoreWriter : IAsyncDisposable
         {
             _log.CutTo(_log.DurablePoint);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            _log.Broken = $"{_log.Broken} The unsynced tail could not be cut either: {error.Message}";
+            _log.Broken = $"{_log.Broken} The unsynced tail could not be cut either: {ex.Message}";
         }
     }
 
@@ -429,9 +429,9 @@ internal sealed class StoreWriter : IAsyncDisposable
             foreach (LogSegment segment in _log.Snapshot())
                 _log.Remove(segment);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new StoreUnwritableException(_device.Location, error.Message, error);
+            throw new StoreUnwritableException(_device.Location, ex.Message, ex);
         }
         Guid storeId = await new StoreIdentity(_device, _options.NewId).ReplaceAsync(_options.NewId());
         Index.Reset(storeId);

@@ -39,7 +39,7 @@ internal static class RocksLibrary
             Rocks.DestroyBatch(Rocks.CreateBatch());
             return true;
         }
-        catch (Exception missing) when (missing is DllNotFoundException or BadImageFormatException)
+        catch (Exception ex) when (ex is DllNotFoundException or BadImageFormatException)
         {
             return false;
         }

@@ -190,11 +190,11 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
             Rocks.Check(error);
             return true;
         }
-        catch (IndexFailedException failure)
+        catch (IndexFailedException exception)
         {
-            return failure.Message.StartsWith(StallError, StringComparison.Ordinal)
+            return exception.Message.StartsWith(StallError, StringComparison.Ordinal)
                 ? false
-                : throw Failed(failure, IsDamage(failure.Message));
+                : throw Failed(exception, IsDamage(exception.Message));
         }
     }
 
@@ -234,9 +234,9 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
             Directory.CreateDirectory(_folder);
             IndexManifest.Verify(_folder);
         }
-        catch (Exception failure) when (failure is IndexFailedException or IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IndexFailedException or IOException or UnauthorizedAccessException)
         {
-            throw Failed(failure, isDamage: failure is IndexFailedException);
+            throw Failed(ex, isDamage: ex is IndexFailedException);
         }
     }
 
@@ -246,9 +246,9 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
         {
             Rocks.Check(error);
         }
-        catch (IndexFailedException failure)
+        catch (IndexFailedException exception)
         {
-            throw Failed(failure, IsDamage(failure.Message));
+            throw Failed(exception, IsDamage(exception.Message));
         }
     }
 

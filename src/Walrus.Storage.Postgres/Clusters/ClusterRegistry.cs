@@ -65,7 +65,7 @@ internal sealed class ClusterRegistry : IAsyncDisposable
             _source = PostgresSignIn.CreateBuilder(settings).Build();
             (Host, _connection) = (settings.Host, _source.CreateConnection());
         }
-        catch (Exception invalid) when (invalid is ArgumentException or FormatException or KeyNotFoundException)
+        catch (Exception ex) when (ex is ArgumentException or FormatException or KeyNotFoundException)
         {
             // Omit the inner exception, because its message may contain the password.
             throw new ClusterException(
@@ -137,9 +137,9 @@ internal sealed class ClusterRegistry : IAsyncDisposable
                 await tables.WriteFoundingAsync(founding.Seal());
                 return founding;
             }
-            catch (InvalidDataException foreign)
+            catch (InvalidDataException exception)
             {
-                throw new ClusterException(foreign.Message, "No key was imported.");
+                throw new ClusterException(exception.Message, "No key was imported.");
             }
         },
         cancellationToken);
@@ -203,11 +203,11 @@ internal sealed class ClusterRegistry : IAsyncDisposable
             await transaction.CommitAsync(cancellationToken);
             return result;
         }
-        catch (Exception failure) when (failure is NpgsqlException or TimeoutException or System.Net.Sockets.SocketException)
+        catch (Exception ex) when (ex is NpgsqlException or TimeoutException or System.Net.Sockets.SocketException)
         {
             throw new ClusterException(
-                $"The cluster's database at {Host} cannot be used: {failure.Message.TrimEnd('.')}.",
-                "Check that it is running, and the connection string.", failure);
+                $"The cluster's database at {Host} cannot be used: {ex.Message.TrimEnd('.')}.",
+                "Check that it is running, and the connection string.", ex);
         }
     }
 

@@ -56,9 +56,9 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         {
             await using PostgresWriter session = await BeginSessionAsync(cancellationToken);
         }
-        catch (NpgsqlException error)
+        catch (NpgsqlException exception)
         {
-            throw Unreachable(error);
+            throw Unreachable(exception);
         }
     }
 
@@ -78,10 +78,10 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
             Publish(head);
             return head;
         }
-        catch (NpgsqlException error)
+        catch (NpgsqlException exception)
         {
             await CloseSessionAsync();
-            throw Unreachable(error);
+            throw Unreachable(exception);
         }
         finally
         {
@@ -189,7 +189,7 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
             TimeSpan limit = 2 * _options.AnswerPatience;
             return await QueryAsync(connection => ReadHeadAsync(connection, CancellationToken.None), limit, cancellationToken);
         }
-        catch (IOException error) when (error.InnerException is PostgresException missing
+        catch (IOException ex) when (ex.InnerException is PostgresException missing
             && missing.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
         {
             // No writer has created the tables yet.
@@ -233,15 +233,15 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
                 throw new JournalConflictException(head, await ReadHeadAsync(session.Session, CancellationToken.None));
             }
         }
-        catch (PostgresException full) when (full is { SqlState: PostgresErrorCodes.DiskFull, InvariantSeverity: "ERROR" })
+        catch (PostgresException ex) when (ex is { SqlState: PostgresErrorCodes.DiskFull, InvariantSeverity: "ERROR" })
         {
             // The statement failed, but the session is alive, so nothing was written.
             _isOutcomeUnknown = false;
-            throw new JournalFullException(_location, full);
+            throw new JournalFullException(_location, ex);
         }
-        catch (NpgsqlException error)
+        catch (NpgsqlException exception)
         {
-            throw new JournalUnknownOutcomeException(head, error);
+            throw new JournalUnknownOutcomeException(head, exception);
         }
         (_chain, _isOutcomeUnknown) = (chain, false);
         Publish(head + records.Count);
@@ -377,9 +377,9 @@ public sealed class PostgresLedgerJournal : ILedgerJournal
         {
             return await _pool.QueryAsync(ask, limit, _options.Time, cancellationToken);
         }
-        catch (NpgsqlException error)
+        catch (NpgsqlException exception)
         {
-            throw Unreachable(error);
+            throw Unreachable(exception);
         }
     }
 }

@@ -75,9 +75,9 @@ internal sealed class PostgresWriter : IAsyncDisposable
             object? result = await answer;
             return _warning is { } warning ? throw new NpgsqlException($"the database did not confirm the commit: {warning}") : result;
         }
-        catch (InvalidOperationException broken) when (_session.State != ConnectionState.Open)
+        catch (InvalidOperationException ex) when (_session.State != ConnectionState.Open)
         {
-            throw new NpgsqlException("the connection is broken", broken);
+            throw new NpgsqlException("the connection is broken", ex);
         }
     }
 

@@ -69,9 +69,9 @@ internal sealed class DiskThreads(TimeSpan idleTimeout)
                 blocking();
                 SetResult();
             }
-            catch (Exception failure)
+            catch (Exception exception)
             {
-                SetException(failure);
+                SetException(exception);
             }
         }
     }

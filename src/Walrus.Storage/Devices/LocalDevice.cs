@@ -74,9 +74,9 @@ public sealed class LocalDevice : IStorageDevice
             // On Unix, FileShare.None takes an advisory lock (flock), which excludes other handles and is released on process exit.
             return File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
-        catch (IOException error) when (LockedErrors.Contains(error.HResult & 0xFFFF))
+        catch (IOException ex) when (LockedErrors.Contains(ex.HResult & 0xFFFF))
         {
-            throw new DeviceLockedException(Location, error, LockHolder.Find(path));
+            throw new DeviceLockedException(Location, ex, LockHolder.Find(path));
         }
     }
 

@@ -115,10 +115,10 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
         {
             RandomAccess.Write(handle, buffers, offset);
         }
-        catch (ArgumentOutOfRangeException error)
+        catch (ArgumentOutOfRangeException exception)
         {
             // The file has reached the size limit of the file system or the process (EFBIG).
-            throw new IOException($"{Name} cannot grow beyond {offset} bytes: {error.Message}", error);
+            throw new IOException($"{Name} cannot grow beyond {offset} bytes: {exception.Message}", exception);
         }
     }
 

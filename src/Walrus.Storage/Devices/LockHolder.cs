@@ -37,7 +37,7 @@ public sealed record LockHolder(int Process, bool IsFrozen)
         {
             return Directory.EnumerateFiles(Path.Combine(folder, "fd")).Any(descriptor => new FileInfo(descriptor).LinkTarget == file);
         }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             // The process has exited, or belongs to another user.
             return false;

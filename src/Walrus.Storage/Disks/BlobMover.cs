@@ -64,9 +64,9 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
         {
             return source.Store is not ILocalStore local || await local.VerifyIndexAsync(cancellationToken);
         }
-        catch (IOException error)
+        catch (IOException exception)
         {
-            throw new StoreUnreachableException($"{source.Folder} cannot be read: {error.Message}", error);
+            throw new StoreUnreachableException($"{source.Folder} cannot be read: {exception.Message}", exception);
         }
     }
 
@@ -88,9 +88,9 @@ internal sealed class BlobMover(DiskSet disks, BlobPlacement placement)
                 else
                     copies.Add(new Copy(blob, target));
             }
-            catch (StoreUnreachableException error)
+            catch (StoreUnreachableException exception)
             {
-                _skipped[source] = error;
+                _skipped[source] = exception;
             }
 
             bytes += source.Store.ListSlivers(blob).Sum(key => (long)(source.Store.FindSliverLength(key) ?? 0));

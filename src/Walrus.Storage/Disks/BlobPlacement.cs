@@ -66,10 +66,10 @@ internal sealed class BlobPlacement(DiskSet disks)
             {
                 await source.Store.DeleteBlobAsync(blob, cancellationToken);
             }
-            catch (StoreUnwritableException error)
+            catch (StoreUnwritableException exception)
             {
                 // The blob still counts as moved, so that a read-only disk can be emptied.
-                source.RecordRefusal(error);
+                source.RecordRefusal(exception);
             }
         }
 
@@ -98,10 +98,10 @@ internal sealed class BlobPlacement(DiskSet disks)
                 target.RecordSuccess();
                 return result;
             }
-            catch (StoreUnwritableException error)
+            catch (StoreUnwritableException exception)
             {
-                refusal = error;
-                target.RecordRefusal(error);
+                refusal = exception;
+                target.RecordRefusal(exception);
                 untried.Remove(target);
             }
         }

@@ -128,10 +128,10 @@ internal sealed class DiskSet
         {
             await disk.Store.FlushAsync(cancellationToken);
         }
-        catch (StoreUnwritableException error)
+        catch (StoreUnwritableException exception)
         {
-            disk.RecordRefusal(error);
-            StopWrites(disk, error.Message);
+            disk.RecordRefusal(exception);
+            StopWrites(disk, exception.Message);
             throw;
         }
     }

@@ -270,10 +270,10 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
             {
                 results.Add(await delete(disk.Store));
             }
-            catch (StoreUnwritableException error)
+            catch (StoreUnwritableException exception)
             {
-                refusal = error;
-                disk.RecordRefusal(error);
+                refusal = exception;
+                disk.RecordRefusal(exception);
             }
         }
 

@@ -258,9 +258,9 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         {
             return _device.Lock(LockName);
         }
-        catch (DeviceLockedException error)
+        catch (DeviceLockedException exception)
         {
-            throw new JournalLockedException(_device.Location, error);
+            throw new JournalLockedException(_device.Location, exception);
         }
     }
 
@@ -291,11 +291,11 @@ public sealed class LocalLedgerJournal : ILedgerJournal
             _index.Add(end);
             _tail = tail with { End = end };
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw DiskFull.Is(error) && await TryCutAsync(head)
-                ? new JournalFullException(_device.Location, error)
-                : new JournalUnknownOutcomeException(head, error);
+            throw DiskFull.Is(ex) && await TryCutAsync(head)
+                ? new JournalFullException(_device.Location, ex)
+                : new JournalUnknownOutcomeException(head, ex);
         }
         _isOutcomeUnknown = false;
         Publish(head + records.Count);
@@ -311,7 +311,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
         {
             _isOutcomeUnknown = await RecoverAsync(CancellationToken.None) != head;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             _isOutcomeUnknown = true;
         }

@@ -31,9 +31,9 @@ internal sealed class BlobOrderScrub(ISliverStore store) : IScrubWalk
                 : await store.ReadSliverAsync(key.ToSliverKey(), cancellationToken);
             found = new ScrubReport(Entries: bytes is null ? 0 : 1, bytes?.Memory.Length ?? 0, Damaged: 0);
         }
-        catch (SliverCorruptedException damage)
+        catch (SliverCorruptedException exception)
         {
-            await callbacks.OnDamaged(damage, cancellationToken);
+            await callbacks.OnDamaged(exception, cancellationToken);
             found = new ScrubReport(Entries: 1, Bytes: 0, Damaged: 1);
         }
 

@@ -68,9 +68,9 @@ public sealed class StoredSlivers : IDisposable
             Own(sliver);
             Set(index, sliver.Memory);
         }
-        catch (SliverCorruptedException damage)
+        catch (SliverCorruptedException exception)
         {
-            Report(damage);
+            Report(exception);
         }
     }
 }

@@ -58,7 +58,7 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
             else
                 AppendToMemory(bytes.Span);
         }
-        catch (IOException full) when (SpoolDisk.IsFull(full))
+        catch (IOException ex) when (SpoolDisk.IsFull(ex))
         {
             throw SpoolSpace.DiskFull();
         }

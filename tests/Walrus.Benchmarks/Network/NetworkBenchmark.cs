@@ -32,9 +32,9 @@ internal sealed class NetworkBenchmark(NetworkBenchmarkOptions options)
         {
             options = NetworkBenchmarkOptions.Parse(args);
         }
-        catch (ArgumentException error)
+        catch (ArgumentException exception)
         {
-            await Console.Error.WriteLineAsync(error.Message);
+            await Console.Error.WriteLineAsync(exception.Message);
             return 2;
         }
         string folder = options.Folder is { } given

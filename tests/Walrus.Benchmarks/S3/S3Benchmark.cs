@@ -35,9 +35,9 @@ internal static class S3Benchmark
         {
             options = S3BenchmarkOptions.Parse(args);
         }
-        catch (ArgumentException wrong)
+        catch (ArgumentException exception)
         {
-            await Console.Error.WriteLineAsync(wrong.Message);
+            await Console.Error.WriteLineAsync(exception.Message);
             return 2;
         }
 

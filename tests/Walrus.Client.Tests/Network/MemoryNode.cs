@@ -72,9 +72,9 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
             bool added = _metadata.TryAdd(blob, VerifiedBlobMetadata.Verify(blob, decoded, parameters));
             return ValueTask.FromResult(added ? StoreOutcome.Stored : StoreOutcome.AlreadyStored);
         }
-        catch (ProtocolException e)
+        catch (ProtocolException exception)
         {
-            throw new StorageNodeRefusalException(StorageNodeReason.InvalidMetadata, e.Message);
+            throw new StorageNodeRefusalException(StorageNodeReason.InvalidMetadata, exception.Message);
         }
     }
 
@@ -100,9 +100,9 @@ internal sealed class MemoryNode(RedStuffParameters parameters, BlsSecretKey key
                 throw new StorageNodeRefusalException(StorageNodeReason.SliverIndexMismatch, "another index");
             SliverVerifier.Verify(decoded, metadata);
         }
-        catch (ProtocolException e)
+        catch (ProtocolException exception)
         {
-            throw new StorageNodeRefusalException(StorageNodeReason.InvalidSliver, e.Message);
+            throw new StorageNodeRefusalException(StorageNodeReason.InvalidSliver, exception.Message);
         }
 
         bool added = _slivers.TryAdd((blob, pair, axis), sliver.ToArray());

@@ -44,10 +44,10 @@ public sealed class ResponseJsonTests
                 using JsonDocument document = JsonDocument.Parse(json);
                 Assert.NotNull(BlobStatusJson.Read(document.RootElement));
             }
-            catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
+            catch (Exception ex) when (ex is JsonException or FormatException or InvalidOperationException)
             {
                 // The client converts these exceptions to InvalidNodeAnswerException.
-                Assert.NotEmpty(e.Message);
+                Assert.NotEmpty(ex.Message);
             }
         });
 

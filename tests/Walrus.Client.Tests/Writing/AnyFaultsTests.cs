@@ -39,11 +39,11 @@ public sealed class AnyFaultsTests
                     RequireCertified(network, blob, await network.PumpAsync(upload));
                     Assert.True(correct >= 7);
                 }
-                catch (InsufficientConfirmationsException e)
+                catch (InsufficientConfirmationsException exception)
                 {
                     Assert.True(correct < 7);
                     // The upload fails as soon as a quorum is impossible, even if some nodes are still in progress.
-                    Assert.True(e.ConfirmedWeight <= correct);
+                    Assert.True(exception.ConfirmedWeight <= correct);
                 }
 
                 Assert.Equal(memory.TotalBytes, memory.FreeBytes);

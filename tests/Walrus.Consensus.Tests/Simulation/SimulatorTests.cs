@@ -63,9 +63,9 @@ public sealed class SimulatorTests(ITestOutputHelper output)
         {
             return new Simulator(Scenario.FromSeed(seed, rule)).Run().Checks;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            throw new InvalidOperationException($"Seed {seed} threw.", failure);
+            throw new InvalidOperationException($"Seed {seed} threw.", exception);
         }
     }
 

@@ -31,9 +31,9 @@ public sealed class CommitteeTransitionTests
                 moved.Add(Moved(current, next));
                 committees.Add(Describe(current = next));
             }
-            catch (LedgerException refusal)
+            catch (LedgerException exception)
             {
-                committees.Add(refusal.Reason);
+                committees.Add(exception.Reason);
             }
         }
 

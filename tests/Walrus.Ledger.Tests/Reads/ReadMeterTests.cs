@@ -154,9 +154,9 @@ public sealed class ReadMeterTests
             meter.Accept(voucher, new Epoch(epoch), readPrice: 10);
             return null;
         }
-        catch (LedgerException refusal)
+        catch (LedgerException exception)
         {
-            return refusal.Reason;
+            return exception.Reason;
         }
     }
 }

@@ -77,9 +77,9 @@ public sealed class StakingPropertyTests
             {
                 action();
             }
-            catch (LedgerException refusal)
+            catch (LedgerException exception)
             {
-                Assert.Contains(refusal.Reason, (string[])
+                Assert.Contains(exception.Reason, (string[])
                     [
                         Reason.ENotStaked, Reason.EWithdrawDirectly, Reason.ENotWithdrawing,
                         Reason.EWithdrawEpochNotReached, Reason.EZeroShares,

@@ -77,7 +77,7 @@ public sealed class VerificationTests
                 statement = await light.CheckAsync(ledger, blob);
                 return true;
             }
-            catch (LedgerApiException early) when (early.Reason == "PROOF_UNAVAILABLE")
+            catch (LedgerApiException ex) when (ex.Reason == "PROOF_UNAVAILABLE")
             {
                 return false;
             }

@@ -150,7 +150,7 @@ public sealed class JournalFaultTests
                 // Nothing was written, so the head is unchanged.
                 continue;
             }
-            catch (Exception error) when (error is JournalUnknownOutcomeException or IOException)
+            catch (Exception ex) when (ex is JournalUnknownOutcomeException or IOException)
             {
                 head = -1;
             }

@@ -90,7 +90,7 @@ public sealed class TestLink : IAsyncDisposable
                 Socket client = await _listener.AcceptSocketAsync(_stopping.Token);
                 _ = ServeAsync(client);
             }
-            catch (Exception over) when (over is OperationCanceledException or SocketException or ObjectDisposedException)
+            catch (Exception ex) when (ex is OperationCanceledException or SocketException or ObjectDisposedException)
             {
                 return;
             }
@@ -115,7 +115,7 @@ public sealed class TestLink : IAsyncDisposable
             await server.ConnectAsync(IPAddress.Loopback, _target, _stopping.Token);
             await Task.WhenAny(PassAsync(client, server, isAnswer: false), PassAsync(server, client, isAnswer: true));
         }
-        catch (Exception over) when (over is OperationCanceledException or SocketException)
+        catch (Exception ex) when (ex is OperationCanceledException or SocketException)
         {
             // The server refused the connection, so the client's connection is closed too.
         }
@@ -144,7 +144,7 @@ public sealed class TestLink : IAsyncDisposable
                 await to.SendAsync(piece.AsMemory(0, read), _stopping.Token);
             }
         }
-        catch (Exception over) when (over is OperationCanceledException or SocketException or ObjectDisposedException)
+        catch (Exception ex) when (ex is OperationCanceledException or SocketException or ObjectDisposedException)
         {
             // One side has disconnected, and the caller closes the other.
         }

@@ -124,7 +124,7 @@ internal sealed class WebhookTarget : IDisposable
             while (true)
                 _ = ServeAsync(await listener.AcceptAsync());
         }
-        catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
+        catch (Exception ex) when (ex is SocketException or ObjectDisposedException)
         {
             // The target now refuses connections.
         }
@@ -139,7 +139,7 @@ internal sealed class WebhookTarget : IDisposable
             while (await ReadAsync(reader) is { } received)
                 await RespondAsync(connection, received);
         }
-        catch (Exception closed) when (closed is IOException or SocketException or ObjectDisposedException)
+        catch (Exception ex) when (ex is IOException or SocketException or ObjectDisposedException)
         {
             // Either side has ended the connection.
         }

@@ -257,9 +257,9 @@ public abstract class SliverStoreConformance : IAsyncLifetime
             {
                 Assert.Equal(TextOf(key).ToArray(), await Bytes.TakeAsync(Store.ReadSliverAsync(key, Cancel)));
             }
-            catch (SliverCorruptedException error)
+            catch (SliverCorruptedException exception)
             {
-                Assert.Equal(key, error.Key);
+                Assert.Equal(key, exception.Key);
                 found.Add(key);
             }
         }

@@ -79,11 +79,11 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
                 _acknowledged[blob] = (await new WalrusTestClient(cluster.Gateway(gateway)).StoreAsync(bytes, epochs: 5)).BlobId;
                 return;
             }
-            catch (Exception refused) when (attempt < Attempts
-                && (ConnectionFailure.IsBroken(refused) || refused is WalrusRequestException or TaskCanceledException))
+            catch (Exception ex) when (attempt < Attempts
+                && (ConnectionFailure.IsBroken(ex) || ex is WalrusRequestException or TaskCanceledException))
             {
                 Interlocked.Increment(ref _refused);
-                Say($"blob {blob} of {bytes.Length} bytes, attempt {attempt}, gateway {gateway}: {refused.Message}");
+                Say($"blob {blob} of {bytes.Length} bytes, attempt {attempt}, gateway {gateway}: {ex.Message}");
                 Say(string.Join('\n', cluster.OutputOf(gateway).TakeLast(LinesAfterRefusal)));
             }
         }

@@ -125,7 +125,7 @@ public sealed class TwoClustersTests : IDisposable
         {
             return (await ledger.GetAccountAsync(address)).Nonce;
         }
-        catch (LedgerApiException unknown) when (unknown.Code == HttpStatusCode.NotFound)
+        catch (LedgerApiException ex) when (ex.Code == HttpStatusCode.NotFound)
         {
             return 0;
         }

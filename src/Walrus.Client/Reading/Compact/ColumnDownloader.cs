@@ -50,9 +50,9 @@ internal sealed class ColumnDownloader(
                 watch.Succeeded();
             return received;
         }
-        catch (StorageNodeException failure)
+        catch (StorageNodeException exception)
         {
-            reputation.Failed(node, metadata.BlobId, PairOf(columns[0]), ColumnAxis, failure);
+            reputation.Failed(node, metadata.BlobId, PairOf(columns[0]), ColumnAxis, exception);
             throw;
         }
     }
@@ -67,7 +67,7 @@ internal sealed class ColumnDownloader(
             held.DisposeAll();
             return Array.ConvertAll(held, column => new SliverSource(column.Sliver.Index, node));
         }
-        catch (Exception failure) when (failure is StorageNodeException or OperationCanceledException)
+        catch (Exception ex) when (ex is StorageNodeException or OperationCanceledException)
         {
             // The node is not expected to hold these columns, and most former members are no longer running.
             return [];

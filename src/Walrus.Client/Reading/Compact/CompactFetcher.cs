@@ -108,7 +108,7 @@ internal sealed class CompactFetcher(VerifiedBlobMetadata metadata, ColumnSource
         {
             return await downloader.GetAsync(node, columns, query.Columns.Rows, query.Verifies, cancellationToken).ConfigureAwait(false);
         }
-        catch (StorageNodeRefusedException busy) when (busy is { HttpStatus: 429 or 503, Envelope: not { Message: HeldRead.Message } })
+        catch (StorageNodeRefusedException ex) when (ex is { HttpStatus: 429 or 503, Envelope: not { Message: HeldRead.Message } })
         {
             query.BusyNodes[node.NodeId] = true;
             throw;

@@ -47,9 +47,9 @@ internal sealed partial class ZipDownloads(ILogger<ZipDownloads> logger)
                 {
                     await download.Bucket.DownloadAsync(entry.Key, modified => OpenAsync(name, modified), cancellationToken);
                 }
-                catch (S3ClientException refusal) when (refusal.Code is "NoSuchKey" or "AccessDenied" or "InvalidRequest")
+                catch (S3ClientException ex) when (ex.Code is "NoSuchKey" or "AccessDenied" or "InvalidRequest")
                 {
-                    missing.Append(entry.Key.Visible()).Append(": ").AppendLine(refusal.Message.Visible());
+                    missing.Append(entry.Key.Visible()).Append(": ").AppendLine(ex.Message.Visible());
                 }
             }
         }
@@ -87,9 +87,9 @@ internal sealed partial class ZipDownloads(ILogger<ZipDownloads> logger)
             await WriteAsync(download, archive, http.RequestAborted);
             await archive.DisposeAsync();
         }
-        catch (S3ClientException failure)
+        catch (S3ClientException exception)
         {
-            LogFailure(download.Bucket.Name, failure.Message);
+            LogFailure(download.Bucket.Name, exception.Message);
             http.Abort();
         }
     }

@@ -51,7 +51,7 @@ internal sealed class RenewalLedger(LedgerReplica replica, AccountSubmitters sub
             await submitters.For(sender)
                 .SubmitAsync(commands, signed => orderer.SubmitAsync(signed with { Fence = fence }), cancellationToken);
         }
-        catch (LedgerRefusedException stale) when (stale.Reason == SubmissionRefusals.StalePlan)
+        catch (LedgerRefusedException ex) when (ex.Reason == SubmissionRefusals.StalePlan)
         {
             // Pause before the caller plans again, because the competing payment may not be in a block yet.
             await Task.Delay(PauseAfterStalePlan, clock.Underlying, cancellationToken);

@@ -50,9 +50,9 @@ internal sealed class RenewalPipeline(IRenewalLedger ledger)
                     else
                         await ledger.SubmitAsync(sender, commands, fence, cancellationToken);
                 }
-                catch (LedgerRefusedException refused)
+                catch (LedgerRefusedException exception)
                 {
-                    refusal = refused.Reason;
+                    refusal = exception.Reason;
                 }
             }
         }

@@ -29,9 +29,9 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
             else
                 await JournalTruncation.TruncateAsync(device, mark.Position, cancellationToken);
         }
-        catch (JournalCorruptedException damage) when (damage.File.StartsWith(device.Location, StringComparison.Ordinal))
+        catch (JournalCorruptedException ex) when (ex.File.StartsWith(device.Location, StringComparison.Ordinal))
         {
-            SetAsideDamaged(damage.Message);
+            SetAsideDamaged(ex.Message);
             mark = null;
         }
 

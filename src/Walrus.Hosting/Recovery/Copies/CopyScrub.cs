@@ -41,9 +41,9 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
             _hasFailedToRead = true;
             throw;
         }
-        catch (Exception damage) when (damage is StorageException or InvalidDataException or IOException)
+        catch (Exception ex) when (ex is StorageException or InvalidDataException or IOException)
         {
-            return damage.Message;
+            return ex.Message;
         }
 
         (_cursor, _hasFailedToRead) = (await SaveAsync(next), false);

@@ -42,9 +42,9 @@ internal sealed class CopyUpkeep(RecoveryDisk disk, CopyWriter writer, CopySourc
             await _state.UpdateAsync(writer.Mark!, _closing.Token);
             Failure = null;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            Failure = $"Its scrub or its snapshot has failed. {failure.Message}";
+            Failure = $"Its scrub or its snapshot has failed. {exception.Message}";
         }
 
         _endedAt = source.Time.GetTimestamp();

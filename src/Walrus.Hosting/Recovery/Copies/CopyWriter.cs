@@ -132,9 +132,9 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
         {
             return device.Open(name, FileAccess.ReadWrite);
         }
-        catch (FileNotFoundException missing)
+        catch (FileNotFoundException exception)
         {
-            throw new InvalidDataException($"{name} in {device.Location} is missing.", missing);
+            throw new InvalidDataException($"{name} in {device.Location} is missing.", exception);
         }
     }
 

@@ -102,10 +102,10 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
             await work();
             _failure = null;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             _failedAt = _time.GetTimestamp();
-            _failure = failure.GetBaseException().Message;
+            _failure = exception.GetBaseException().Message;
             await CloseAsync();
         }
     });
@@ -138,9 +138,9 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
             await writer.WriteAsync(point, RecordProgress, cancellationToken);
             return null;
         }
-        catch (InvalidDataException damage)
+        catch (InvalidDataException exception)
         {
-            return damage.Message;
+            return exception.Message;
         }
     }
 

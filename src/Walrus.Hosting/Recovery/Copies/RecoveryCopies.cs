@@ -204,9 +204,9 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
             // restored ledger is not behind the storage nodes.
             return last is null ? null : last with { NeededPosition = last.Place.Position };
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            LogUnfinished(_logger, failure.Message);
+            LogUnfinished(_logger, exception.Message);
             return null;
         }
     }

@@ -63,12 +63,12 @@ internal sealed class RecoveryPoints(
             (NamesFailure, _failingSince) = (null, null);
             _hadNames |= log is not null;
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            NamesFailure = $"S3's names cannot be copied. {failure.Message}";
+            NamesFailure = $"S3's names cannot be copied. {ex.Message}";
             // S3's catalog cannot be read, so wait a while before copying the ledger without it. The saved catalog might refer to blobs
             // that S3 has since deleted. There is no such risk if the catalog has been unavailable since startup.
-            bool mayDelete = _hadNames || failure is not S3Exception;
+            bool mayDelete = _hadNames || ex is not S3Exception;
             if (mayDelete && _time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
                 return null;
         }

@@ -37,9 +37,9 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
                 else
                     warn($"The recovery copy in {folder.Copy} is unfinished or damaged.");
             }
-            catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+            catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
             {
-                warn($"The recovery copy in {folder.Copy} cannot be read. {unreadable.Message}");
+                warn($"The recovery copy in {folder.Copy} cannot be read. {ex.Message}");
             }
         }
 

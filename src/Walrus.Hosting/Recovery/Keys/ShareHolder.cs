@@ -66,11 +66,11 @@ internal sealed class ShareHolder(RecoveryDisk disk, string network, RecoveryLim
             await _call.WaitAsync(hangTimeout, time);
             return true;
         }
-        catch (Exception failure) when (RecoveryFolder.IsDiskFault(failure) || failure is TimeoutException)
+        catch (Exception ex) when (RecoveryFolder.IsDiskFault(ex) || ex is TimeoutException)
         {
             if (Failure is null)
                 _failedAt = time.GetTimestamp();
-            Failure = failure is TimeoutException ? "It does not respond." : failure.Message;
+            Failure = ex is TimeoutException ? "It does not respond." : ex.Message;
             return false;
         }
     }

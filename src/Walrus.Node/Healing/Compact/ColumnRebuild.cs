@@ -59,9 +59,9 @@ internal sealed class ColumnRebuild(
             await budget.RunAsync(recovery.MemoryOf(decode.Metadata, columns), work => DecodeAndStoreAsync(decode, work));
             decode.Finished.TrySetResult();
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            decode.Finished.TrySetException(failure);
+            decode.Finished.TrySetException(exception);
         }
         finally
         {

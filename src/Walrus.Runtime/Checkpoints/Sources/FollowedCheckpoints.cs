@@ -58,7 +58,7 @@ internal sealed class FollowedCheckpoints(LedgerSources sources, LedgerReplica r
                 if (await ask(source.Ledger) is { } found)
                     return found;
             }
-            catch (Exception useless) when (useless is LedgerApiException or InvalidProofException)
+            catch (Exception ex) when (ex is LedgerApiException or InvalidProofException)
             {
                 // Ignore the failure, because the next source or the nodes can provide the same signatures.
             }

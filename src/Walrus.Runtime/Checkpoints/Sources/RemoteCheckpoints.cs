@@ -27,9 +27,9 @@ public sealed partial class RemoteCheckpoints(LedgerClient ledger, ILogger<Remot
         {
             return await asked;
         }
-        catch (LedgerApiException failure)
+        catch (LedgerApiException exception)
         {
-            Log.NotAnswered(logger, failure);
+            Log.NotAnswered(logger, exception);
             return null;
         }
     }

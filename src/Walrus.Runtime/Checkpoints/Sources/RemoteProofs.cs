@@ -25,9 +25,9 @@ public sealed class RemoteProofs(LedgerClient ledger, CheckpointKeeper keeper)
         {
             proof = await ledger.GetProofAsync(blob, epoch, minHeight, cancellation);
         }
-        catch (LedgerApiException failure)
+        catch (LedgerApiException exception)
         {
-            throw new ProofUnavailableException($"the cluster that orders the ledger returned no proof: {failure.Message}");
+            throw new ProofUnavailableException($"the cluster that orders the ledger returned no proof: {exception.Message}");
         }
 
         if (await keeper.AcceptAsync(proof.Checkpoint) is null || proof.Evidence.BlobId != blob

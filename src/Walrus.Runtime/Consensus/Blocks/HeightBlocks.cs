@@ -150,9 +150,9 @@ internal sealed class HeightBlocks(
         {
             return replica.Execute(machine => machine.Head.Height + 1 == context.Height ? prepare(machine).Produced : null);
         }
-        catch (UpgradeRequiredException upgrade)
+        catch (UpgradeRequiredException exception)
         {
-            replica.RecordUpgrade(upgrade);
+            replica.RecordUpgrade(exception);
             return null;
         }
     }

@@ -72,10 +72,10 @@ internal sealed class HeightWriter(
                 long head = await io.AppendDecidedAsync(decision.Height, entry).WaitAsync(cancellationToken);
                 await replica.WaitForPositionAsync(head, cancellationToken);
             }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested && !replica.HasFailed)
+            catch (Exception ex) when (!cancellationToken.IsCancellationRequested && !replica.HasFailed)
             {
                 if (replica.Ordering.Trouble is null)
-                    replica.Answering.Fail(new IOException($"block {decision.Height} is decided, but not written. {failure.Message}"));
+                    replica.Answering.Fail(new IOException($"block {decision.Height} is decided, but not written. {ex.Message}"));
                 await Task.Delay(RetryPause, clock.Underlying, cancellationToken);
             }
         }

@@ -33,9 +33,9 @@ internal sealed partial class EvidenceLog(ConsensusDependencies parts, ILogger<E
                 await file.ReadAsync(0, bytes, cancellationToken);
                 _all = [.. _all, Decode(bytes)];
             }
-            catch (Exception failure) when (failure is BcsException or IOException)
+            catch (Exception ex) when (ex is BcsException or IOException)
             {
-                Log.Unusable(logger, name, device.Location, failure.Message);
+                Log.Unusable(logger, name, device.Location, ex.Message);
             }
         }
     }
@@ -72,9 +72,9 @@ internal sealed partial class EvidenceLog(ConsensusDependencies parts, ILogger<E
             await file.SyncAsync();
             device.SyncNames();
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            Log.Unusable(logger, name, device.Location, failure.Message);
+            Log.Unusable(logger, name, device.Location, ex.Message);
         }
     }
 

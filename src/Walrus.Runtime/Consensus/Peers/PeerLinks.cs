@@ -75,9 +75,9 @@ internal sealed partial class PeerLinks(
             RecordContact(peer);
             return [.. MessageFormat.ReadAll(body.Memory.Span, ConsensusLimits.BatchItems).OfType<Decision>()];
         }
-        catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
-            RecordFailure(peer, failure);
+            RecordFailure(peer, ex);
             return [];
         }
     }
@@ -97,9 +97,9 @@ internal sealed partial class PeerLinks(
             RecordContact(to);
         }
         // A peer controls its URL and its responses, so it can cause any exception. Important messages are resent.
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            RecordFailure(to, failure);
+            RecordFailure(to, exception);
         }
     }
 

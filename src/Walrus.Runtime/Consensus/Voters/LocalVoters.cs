@@ -94,9 +94,9 @@ internal sealed partial class LocalVoters(
             if (!VotingPermit.IsForNewKey(permit))
                 return true;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            Log.PermitUnreadable(logger, permit, failure.Message);
+            Log.PermitUnreadable(logger, permit, ex.Message);
             return false;
         }
 
@@ -124,9 +124,9 @@ internal sealed partial class LocalVoters(
             if (File.Exists(permit))
                 File.Delete(permit);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            Log.PermitStays(logger, permit, node, failure.Message);
+            Log.PermitStays(logger, permit, node, ex.Message);
         }
     }
 

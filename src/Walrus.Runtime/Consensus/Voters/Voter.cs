@@ -82,9 +82,9 @@ internal sealed class Voter(
             DiskFailure = null;
             return outputs;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            (Validator, DiskFailure, HasDecided) = (null, failure.Message, false);
+            (Validator, DiskFailure, HasDecided) = (null, ex.Message, false);
             return [];
         }
     }

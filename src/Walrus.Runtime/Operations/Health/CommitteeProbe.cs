@@ -64,13 +64,13 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
                 : new ProbeResult(node, Health: null, "another node responds at its URL", IsReachable: false);
         }
         // Catch all exceptions, because the ledger accepts any string as a URL and the server at that URL may not be a storage node.
-        catch (Exception failure)
+        catch (Exception exception)
         {
             string why = cancellationToken.IsCancellationRequested
                 ? $"silent for {Timeout.TotalSeconds:0} s"
-                : failure.Message.Replace($"{node.Url}/: ", "", StringComparison.Ordinal);
-            bool isReachable = failure is StorageNodeRefusedException;
-            return new ProbeResult(node, Health: null, why.TrimEnd('.'), isReachable) { Cause = failure };
+                : exception.Message.Replace($"{node.Url}/: ", "", StringComparison.Ordinal);
+            bool isReachable = exception is StorageNodeRefusedException;
+            return new ProbeResult(node, Health: null, why.TrimEnd('.'), isReachable) { Cause = exception };
         }
     }
 

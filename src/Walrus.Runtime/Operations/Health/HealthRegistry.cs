@@ -156,9 +156,9 @@ internal sealed partial class HealthRegistry : IJob
         {
             return check();
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            return $"The health check failed: {failure.Message}";
+            return $"The health check failed: {exception.Message}";
         }
     }
 

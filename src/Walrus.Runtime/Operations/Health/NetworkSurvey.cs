@@ -280,9 +280,9 @@ internal sealed class NetworkSurvey(
             _outages.Answered(JournalPeer);
             return true;
         }
-        catch (Exception failure) when (failure is IOException or OperationCanceledException)
+        catch (Exception ex) when (ex is IOException or OperationCanceledException)
         {
-            _outages.Failed(JournalPeer, failure);
+            _outages.Failed(JournalPeer, ex);
             return false;
         }
     }
@@ -337,9 +337,9 @@ internal sealed class NetworkSurvey(
             return status;
         }
         // Any failure is shown in the status as an unresponsive process.
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            _outages.Failed(peer, failure);
+            _outages.Failed(peer, exception);
             return null;
         }
     }

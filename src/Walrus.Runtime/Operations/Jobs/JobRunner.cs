@@ -144,16 +144,16 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
         {
             result = await step(cancellationToken);
         }
-        catch (Exception failure) when (cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (cancellationToken.IsCancellationRequested)
         {
             // A canceled step may throw any exception. That does not count as a failure of the job or the host.
             _status = before;
-            throw new OperationCanceledException($"The job {before.Name} was stopped.", failure, cancellationToken);
+            throw new OperationCanceledException($"The job {before.Name} was stopped.", ex, cancellationToken);
         }
-        catch (Exception failure) when (!job.IsFatal(failure))
+        catch (Exception ex) when (!job.IsFatal(ex))
         {
-            LogOnce(failure);
-            result = StepResult.FailedIf($"The job {before.Name} failed: {failure.Message}");
+            LogOnce(ex);
+            result = StepResult.FailedIf($"The job {before.Name} failed: {ex.Message}");
         }
 
         Record(result, time.GetElapsedTime(started));

@@ -41,10 +41,10 @@ internal sealed class OutlookJob(
             {
                 _entries[source] = await ReadAsync(source, cancellationToken);
             }
-            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
             {
                 // Keep this source's previous entries, and continue with the other sources.
-                failures.Add(failure);
+                failures.Add(ex);
             }
         }
 

@@ -33,7 +33,7 @@ internal sealed class SpendingMeter(LedgerReplica replica, LedgerHistory history
             Int128 moved = await SumMovedOutAsync(account, before.NextEvent, now.NextEvent, cancellationToken);
             return (double)Int128.Max(0, before.Balance - now.Balance - moved);
         }
-        catch (Exception gap) when (gap is EventsNotKeptException or EventsUnreadableException)
+        catch (Exception ex) when (ex is EventsNotKeptException or EventsUnreadableException)
         {
             // Without the events, transfers cannot be distinguished from payments. The health checks report a damaged event log.
             return 0;

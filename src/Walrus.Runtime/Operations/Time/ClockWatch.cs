@@ -87,9 +87,9 @@ public sealed partial class ClockWatch(
             return ahead;
         }
         // Whatever the cause, a node without a valid response is left out of the comparison.
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            _outages.Failed(member.Name, failure);
+            _outages.Failed(member.Name, exception);
             return null;
         }
     }

@@ -38,14 +38,14 @@ internal sealed class FollowedOrderer(LedgerSources sources, LedgerCopier copier
                 return await SendAsync(source, isContact, transaction);
             }
             // Trust rejections only from contacts. A rejected transaction is signed again, so a lying member could cause a double payment.
-            catch (LedgerApiException refused)
-                when (isContact && refused is { Status: ErrorStatus.FailedPrecondition or ErrorStatus.InvalidArgument, Reason: { } reason })
+            catch (LedgerApiException ex)
+                when (isContact && ex is { Status: ErrorStatus.FailedPrecondition or ErrorStatus.InvalidArgument, Reason: { } reason })
             {
                 return new SubmissionReply(reason, null, 0);
             }
-            catch (LedgerApiException failure)
+            catch (LedgerApiException exception)
             {
-                last = failure;
+                last = exception;
             }
         }
 

@@ -104,13 +104,13 @@ internal sealed class LedgerCopier : BackgroundService
             {
                 // Another process of this operator writes the shared journal, and the replica follows it.
             }
-            catch (UpgradeRequiredException upgrade)
+            catch (UpgradeRequiredException exception)
             {
-                _replica.RecordUpgrade(upgrade);
+                _replica.RecordUpgrade(exception);
             }
-            catch (Exception failure) when (failure is IOException or StorageException && !_replica.HasFailed)
+            catch (Exception ex) when (ex is IOException or StorageException && !_replica.HasFailed)
             {
-                _replica.Copying.Fail(failure);
+                _replica.Copying.Fail(ex);
             }
 
             await Task.Delay(Pause, _time, stoppingToken);
@@ -155,13 +155,13 @@ internal sealed class LedgerCopier : BackgroundService
                 await blocks.WriteAsync(range.Blocks, ending);
                 Report(contact, failure: null);
             }
-            catch (LedgerForkedException forked)
+            catch (LedgerForkedException exception)
             {
-                Report(contact, forked);
+                Report(contact, exception);
             }
-            catch (Exception failure) when (failure is LedgerApiException or LedgerDivergedException or InvalidDataException)
+            catch (Exception ex) when (ex is LedgerApiException or LedgerDivergedException or InvalidDataException)
             {
-                Report(contact, new IOException($"The ledger at {contact.Source.Url} cannot be followed. {failure.Message}", failure));
+                Report(contact, new IOException($"The ledger at {contact.Source.Url} cannot be followed. {ex.Message}", ex));
             }
 
             if (Height == before && _time.GetElapsedTime(asked) < Pause)

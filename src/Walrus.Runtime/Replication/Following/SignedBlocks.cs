@@ -27,7 +27,7 @@ internal sealed class SignedBlocks(LedgerReplica replica, LedgerFounding foundin
             if (checkpoint.Header.Height > head.Height)
                 await CopyAsync(member, head, checkpoint.Header, cancellationToken);
         }
-        catch (Exception useless) when (useless is LedgerApiException or ProtocolException or InvalidDataException)
+        catch (Exception ex) when (ex is LedgerApiException or ProtocolException or InvalidDataException)
         {
             return false;
         }

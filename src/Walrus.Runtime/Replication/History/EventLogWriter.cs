@@ -37,9 +37,9 @@ internal sealed partial class EventLogWriter(ILedgerEventLog log, ILogger logger
             if (machine.NextEventPosition > log.Next)
                 await log.AppendAsync(RunsOf(machine.Events(log.Next, int.MaxValue)));
         }
-        catch (Exception failure) when (IsOfStorage(failure))
+        catch (Exception ex) when (IsOfStorage(ex))
         {
-            Fail(failure);
+            Fail(ex);
         }
     }
 
@@ -52,9 +52,9 @@ internal sealed partial class EventLogWriter(ILedgerEventLog log, ILogger logger
         {
             await log.FlushAsync();
         }
-        catch (Exception failure) when (IsOfStorage(failure))
+        catch (Exception ex) when (IsOfStorage(ex))
         {
-            Fail(failure);
+            Fail(ex);
         }
     }
 

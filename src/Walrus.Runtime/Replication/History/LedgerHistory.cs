@@ -46,9 +46,9 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
         {
             throw new EventsNotKeptException(First);
         }
-        catch (Exception failure) when (failure is StorageException or IOException or BcsException)
+        catch (Exception ex) when (ex is StorageException or IOException or BcsException)
         {
-            throw new EventsUnreadableException(failure);
+            throw new EventsUnreadableException(ex);
         }
         catch (ArgumentOutOfRangeException)
         {
@@ -78,9 +78,9 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
         {
             return null;
         }
-        catch (Exception failure) when (failure is StorageException or IOException or BcsException)
+        catch (Exception ex) when (ex is StorageException or IOException or BcsException)
         {
-            throw new EventsUnreadableException(failure);
+            throw new EventsUnreadableException(ex);
         }
         catch (ArgumentOutOfRangeException)
         {

@@ -40,9 +40,9 @@ public sealed class LedgerPast(
         {
             return await Task.Run(() => replica.StateFolder?.WithScratchAsync(QueryAsync) ?? QueryAsync(store: null), cancellation);
         }
-        catch (StateStoreException failure)
+        catch (StateStoreException exception)
         {
-            throw new IOException(failure.Message, failure);
+            throw new IOException(exception.Message, exception);
         }
         finally
         {
@@ -114,7 +114,7 @@ public sealed class LedgerPast(
         {
             return (await snapshot.ReadHeaderAsync(cancellationToken)).Head.Height;
         }
-        catch (Exception bad) when (bad is ProtocolException or StorageException or FileNotFoundException)
+        catch (Exception ex) when (ex is ProtocolException or StorageException or FileNotFoundException)
         {
             // Fall back to the previous snapshot, as startup does.
         }

@@ -123,7 +123,7 @@ internal sealed partial class SnapshotScheduler(
             Block? next = await JournalBlocks.FindAsync(journal, header.Head.Height + 1);
             return next is not null && next.Header.Epoch < machine.Epoch;
         }
-        catch (Exception unreadable) when (unreadable is ProtocolException or StorageException or IOException)
+        catch (Exception ex) when (ex is ProtocolException or StorageException or IOException)
         {
             return true;
         }

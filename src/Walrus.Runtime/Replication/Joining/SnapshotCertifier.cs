@@ -62,9 +62,9 @@ internal sealed class SnapshotCertifier : BackgroundService
         {
             // The snapshot covers blocks that the ledger lost in a restore. The next epoch produces a new snapshot.
         }
-        catch (Exception failure) when (failure is IOException or StorageException or UnauthorizedAccessException or BcsException)
+        catch (Exception ex) when (ex is IOException or StorageException or UnauthorizedAccessException or BcsException)
         {
-            Failure = $"This epoch's snapshot cannot be offered to new operators: {failure.Message}";
+            Failure = $"This epoch's snapshot cannot be offered to new operators: {ex.Message}";
         }
     }
 

@@ -60,7 +60,7 @@ internal sealed class SnapshotJoin(
                 await either.CancelAsync();
                 return founder;
             }
-            catch (Exception silent) when (silent is LedgerApiException or OperationCanceledException)
+            catch (Exception ex) when (ex is LedgerApiException or OperationCanceledException)
             {
                 // Ignore the failure, because the health checks report unreachable members.
                 return null;
@@ -82,10 +82,10 @@ internal sealed class SnapshotJoin(
             {
                 members = (await contact.GetMembersAsync(cancellationToken)).Take(MaxMembers);
             }
-            catch (LedgerApiException failure)
+            catch (LedgerApiException exception)
             {
                 // An unreachable contact is not reported here, because the copier reports it.
-                if (failure.Code is null)
+                if (exception.Code is null)
                     continue;
             }
 
@@ -107,10 +107,10 @@ internal sealed class SnapshotJoin(
             certificate = await source.GetSnapshotCertificateAsync(cancellationToken);
             return await JoinAsync(source, certificate, cancellationToken);
         }
-        catch (Exception failure) when (failure is LedgerApiException or ProtocolException or InvalidDataException)
+        catch (Exception ex) when (ex is LedgerApiException or ProtocolException or InvalidDataException)
         {
             if (certificate is not null)
-                Warn($"The snapshot of {source.Url} is not used. {failure.Message}");
+                Warn($"The snapshot of {source.Url} is not used. {ex.Message}");
             return null;
         }
     }
@@ -180,9 +180,9 @@ internal sealed class SnapshotJoin(
         {
             await body.ReadExactlyAsync(bytes, limit.Token);
         }
-        catch (Exception broken) when (broken is IOException or OperationCanceledException)
+        catch (Exception ex) when (ex is IOException or OperationCanceledException)
         {
-            throw new InvalidDataException($"The download was interrupted: {broken.Message}", broken);
+            throw new InvalidDataException($"The download was interrupted: {ex.Message}", ex);
         }
 
         hasher.Update(bytes);

@@ -37,9 +37,9 @@ internal sealed class CommitteeBlocks(JournalWriter writer, LedgerReplica replic
         {
             return await append;
         }
-        catch (JournalFullException full)
+        catch (JournalFullException exception)
         {
-            replica.Ordering.Fail(full);
+            replica.Ordering.Fail(exception);
             throw;
         }
     }

@@ -84,8 +84,8 @@ public sealed class RemoteOrderer(LedgerClient ledger) : ILedgerOrderer
             ulong head = (await ledger.GetInfoAsync()).HeadHeight;
             return new SubmissionReply(null, BcsFormat.ToBytes(effects), RemoteLedgerJournal.PositionAfter(head));
         }
-        catch (LedgerApiException refused)
-            when (refused is { Status: ErrorStatus.FailedPrecondition or ErrorStatus.InvalidArgument, Reason: { } reason })
+        catch (LedgerApiException ex)
+            when (ex is { Status: ErrorStatus.FailedPrecondition or ErrorStatus.InvalidArgument, Reason: { } reason })
         {
             return new SubmissionReply(reason, null, 0);
         }

@@ -28,9 +28,9 @@ internal sealed class JournalProbe(ILedgerJournal journal, TimeProvider time, Fu
             await read.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, time, cancellationToken);
             return null;
         }
-        catch (IOException unreachable)
+        catch (IOException exception)
         {
-            return unreachable.Message;
+            return exception.Message;
         }
         catch (TimeoutException)
         {

@@ -120,9 +120,9 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
             _height = height ?? _height;
             return _head;
         }
-        catch (Exception failure) when (failure is not JournalFullException)
+        catch (Exception ex) when (ex is not JournalFullException)
         {
-            _ended.TrySetException(failure);
+            _ended.TrySetException(ex);
             throw;
         }
         finally

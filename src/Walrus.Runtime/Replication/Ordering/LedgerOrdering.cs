@@ -114,16 +114,16 @@ internal sealed partial class LedgerOrdering : IAsyncDisposable
             // The process is stopping, or the grain is being deactivated.
             return false;
         }
-        catch (Exception taken) when (taken is JournalConflictException or JournalLockedException)
+        catch (Exception ex) when (ex is JournalConflictException or JournalLockedException)
         {
             // Another process is ordering, or was until recently. The next call handles both cases.
-            _frozen = taken is JournalLockedException { IsHolderFrozen: true } locked ? locked : null;
+            _frozen = ex is JournalLockedException { IsHolderFrozen: true } locked ? locked : null;
             return false;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            if (failure is not JournalUnknownOutcomeException unknown)
-                _replica.Ordering.Fail(failure);
+            if (exception is not JournalUnknownOutcomeException unknown)
+                _replica.Ordering.Fail(exception);
             else if (IsRepeated())
                 _replica.Ordering.Fail(unknown.InnerException is { } device ? new IOException(device.Message, device) : unknown);
             _failingSince ??= _time.GetTimestamp();

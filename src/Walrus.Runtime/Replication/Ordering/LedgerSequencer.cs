@@ -89,9 +89,9 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
         {
             signed = SignedTransaction.FromBytes(bytes);
         }
-        catch (ProtocolException malformed)
+        catch (ProtocolException exception)
         {
-            return Refuse((malformed as LedgerException)?.Reason ?? SubmissionChecks.Malformed);
+            return Refuse((exception as LedgerException)?.Reason ?? SubmissionChecks.Malformed);
         }
 
         return signed.HasValidSignature ? _source.SubmitAsync(signed, fence) : Refuse(Reason.EInvalidSignature);
@@ -114,9 +114,9 @@ internal sealed partial class LedgerSequencer : IAsyncDisposable
             for (; ; _source = _committee)
                 await _source.RunAsync(_stopping.Token);
         }
-        catch (Exception failure) when (!_stopping.IsCancellationRequested)
+        catch (Exception ex) when (!_stopping.IsCancellationRequested)
         {
-            Log.Stopped(logger, failure);
+            Log.Stopped(logger, ex);
             throw;
         }
         finally

@@ -71,9 +71,9 @@ internal sealed class OwnBlocks : IBlockSource
                 await WriteBlockAsync(stopping);
             }
         }
-        catch (Exception failure) when (!stopping.IsCancellationRequested)
+        catch (Exception ex) when (!stopping.IsCancellationRequested)
         {
-            Close(failure);
+            Close(ex);
             throw;
         }
         finally
@@ -142,13 +142,13 @@ internal sealed class OwnBlocks : IBlockSource
             moves.ForEach(move => move.Done.SetResult(_writer.Head));
             _replica.Blocks?.Made(_clock.GetElapsedTime(started));
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            moves.ForEach(move => move.Done.TrySetException(failure));
-            if (failure is not JournalFullException)
+            moves.ForEach(move => move.Done.TrySetException(exception));
+            if (exception is not JournalFullException)
                 throw;
             // Nothing was written. Free space is checked again when the next block is written.
-            _replica.Ordering.Fail(failure);
+            _replica.Ordering.Fail(exception);
             _pool.Settle([.. transactions.Select(signed => TransactionOutcome.Refused(signed.Digest, SubmissionRefusals.JournalFull))]);
         }
     }

@@ -148,9 +148,9 @@ public sealed partial class LedgerReplica
             if (committee is not null)
                 await committee.ConfirmAsync(either.Token);
         }
-        catch (Exception behind) when (behind is OperationCanceledException or IOException && !cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (ex is OperationCanceledException or IOException && !cancellationToken.IsCancellationRequested)
         {
-            throw new LedgerBehindException(behind);
+            throw new LedgerBehindException(ex);
         }
     }
 

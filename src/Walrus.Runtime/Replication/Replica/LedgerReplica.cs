@@ -330,23 +330,23 @@ public sealed partial class LedgerReplica : BackgroundService
                     Following.Clear();
                     await _journal.WaitForAppendAsync(Position, stoppingToken);
                 }
-                catch (IOException unreachable)
+                catch (IOException exception)
                 {
                     // Treat an unreachable database as a transient failure. Its contents are checked as usual when it is back.
-                    Following.Fail(unreachable);
+                    Following.Fail(exception);
                     await Task.Delay(PauseWhenUnreachable, _time, stoppingToken);
                 }
             }
         }
-        catch (UpgradeRequiredException upgrade)
+        catch (UpgradeRequiredException exception)
         {
             // The process stays up and serves its current state.
-            Following.Fail(upgrade);
-            RecordUpgrade(upgrade);
+            Following.Fail(exception);
+            RecordUpgrade(exception);
         }
-        catch (Exception failure) when (!stoppingToken.IsCancellationRequested)
+        catch (Exception ex) when (!stoppingToken.IsCancellationRequested)
         {
-            Fail(failure);
+            Fail(ex);
         }
     }
 
@@ -414,9 +414,9 @@ public sealed partial class LedgerReplica : BackgroundService
             if (_keeper is not null)
                 await _keeper.AfterBlockAsync(_follower, blockBytes);
         }
-        catch (StateStoreException failure)
+        catch (StateStoreException exception)
         {
-            Fail(failure);
+            Fail(exception);
             throw;
         }
     }

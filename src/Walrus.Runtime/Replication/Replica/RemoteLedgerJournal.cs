@@ -88,9 +88,9 @@ public sealed class RemoteLedgerJournal(LedgerClient ledger, Genesis genesis, Ti
         {
             return await asked;
         }
-        catch (LedgerApiException unreachable)
+        catch (LedgerApiException exception)
         {
-            throw new IOException($"The cluster that orders the ledger cannot be followed: {unreachable.Message}", unreachable);
+            throw new IOException($"The cluster that orders the ledger cannot be followed: {exception.Message}", exception);
         }
     }
 

@@ -22,14 +22,14 @@ internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger
         {
             await replica.CatchUpAsync(cancellationToken);
         }
-        catch (IOException unreachable)
+        catch (IOException exception)
         {
-            Log.Unreachable(logger, unreachable);
+            Log.Unreachable(logger, exception);
         }
-        catch (Exception failure) when (replica.HasFailed)
+        catch (Exception ex) when (replica.HasFailed)
         {
             // The host monitors the replica, and exits with its error.
-            Log.Failed(logger, failure);
+            Log.Failed(logger, ex);
         }
     }
 

@@ -62,13 +62,13 @@ internal sealed partial class StateLoader(
         {
             return (store.Open(), store.Folder.Loss);
         }
-        catch (StateStoreException unusable) when (unusable.NeedsRebuild)
+        catch (StateStoreException ex) when (ex.NeedsRebuild)
         {
-            return (null, unusable.Message);
+            return (null, ex.Message);
         }
-        catch (BcsException unknown)
+        catch (BcsException exception)
         {
-            return (null, $"The ledger's store has an unknown format. {unknown.Message}");
+            return (null, $"The ledger's store has an unknown format. {exception.Message}");
         }
     }
 
@@ -79,9 +79,9 @@ internal sealed partial class StateLoader(
         {
             header = await snapshot.ReadHeaderAsync(cancellationToken);
         }
-        catch (Exception bad) when (IsUnreadable(bad))
+        catch (Exception ex) when (IsUnreadable(ex))
         {
-            return Skip(snapshot, bad.Message);
+            return Skip(snapshot, ex.Message);
         }
 
         if (await FindMismatchAsync(header, cancellationToken) is { } mismatch)
@@ -92,9 +92,9 @@ internal sealed partial class StateLoader(
             RestoredLedger loaded = new(founding.RestoreMachine(snapshot.ReadFrames(cancellationToken), empty), header);
             return FindLostHandover(loaded) is { } lost ? Skip(snapshot, lost) : loaded;
         }
-        catch (Exception bad) when (IsUnreadable(bad))
+        catch (Exception ex) when (IsUnreadable(ex))
         {
-            return Skip(snapshot, bad.Message);
+            return Skip(snapshot, ex.Message);
         }
 
         void Report(long entries)

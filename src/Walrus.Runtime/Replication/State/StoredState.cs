@@ -99,9 +99,9 @@ internal sealed class StoredState(
             if (journal is LocalLedgerJournal local)
                 await local.SyncHeadAsync();
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new StateStoreException($"The ledger's store cannot be saved: {failure.Message}", failure);
+            throw new StateStoreException($"The ledger's store cannot be saved: {ex.Message}", ex);
         }
     }
 }

@@ -133,7 +133,7 @@ internal sealed class BlobRewriter(
                 Skip();
             return moved;
         }
-        catch (Exception failure) when (ContentReader.IsUnreadable(failure))
+        catch (Exception ex) when (ContentReader.IsUnreadable(ex))
         {
             Skip();
             throw;

@@ -30,9 +30,9 @@ internal sealed class ExtentDownload(ContentReader reader, SpoolSpace space) : I
                 foreach (List<Extent> run in SplitIntoRuns(ofBlob))
                     await ReadRunAsync(run, cancellationToken);
             }
-            catch (Exception failure) when (ContentReader.IsUnreadable(failure))
+            catch (Exception ex) when (ContentReader.IsUnreadable(ex))
             {
-                failures.Add(failure);
+                failures.Add(ex);
             }
         }
 

@@ -30,7 +30,7 @@ internal sealed class MoveWriter(
         {
             return await snapshot;
         }
-        catch (S3Exception refusal) when (refusal.IsOutOfRoom)
+        catch (S3Exception ex) when (ex.IsOutOfRoom)
         {
             // The snapshot does not fit, but the caller's blob may be small enough, so continue. If the blob does not fit either, storing
             // it will report the error.

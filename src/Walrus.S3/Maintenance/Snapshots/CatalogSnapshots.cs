@@ -230,7 +230,7 @@ internal sealed class CatalogSnapshots(
         {
             return await reader.TryAppendAsync(increments, file, cancellationToken) ? state.Head : null;
         }
-        catch (Exception busy) when (busy is MemoryBudgetException or ReadsPausedException)
+        catch (Exception ex) when (ex is MemoryBudgetException or ReadsPausedException)
         {
             // The earlier increments cannot be read now, for example during a storage challenge. Take this snapshot anyway, and merge them
             // next time.

@@ -150,7 +150,7 @@ internal sealed class SnapshotIndex(S3Setup setup, BlobAccount account)
             byte[] label = setup.Key.Open(PurposeOf(blob.Id), Convert.FromBase64String(value));
             return JsonSerializer.Deserialize<SnapshotLabel>(label) is { } found ? new SnapshotLink(blob, found) : null;
         }
-        catch (Exception forged) when (forged is CryptographicException or FormatException or JsonException)
+        catch (Exception ex) when (ex is CryptographicException or FormatException or JsonException)
         {
             // Any account can transfer a blob object with arbitrary attributes to this account.
             return null;

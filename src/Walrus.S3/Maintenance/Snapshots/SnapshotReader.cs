@@ -49,7 +49,7 @@ internal sealed class SnapshotReader(SnapshotIndex index, ContentReader reader, 
 
             return true;
         }
-        catch (Exception lost) when (ContentReader.IsUnreadable(lost))
+        catch (Exception ex) when (ContentReader.IsUnreadable(ex))
         {
             return false;
         }

@@ -32,10 +32,10 @@ internal static class DeleteDocument
                 ? entry with { Version = S3Request.ParseVersion(entry.Version) }
                 : throw S3Exception.NotImplemented("conditions on size or time");
         }
-        catch (S3Exception invalid)
+        catch (S3Exception exception)
         {
-            bool isVersion = invalid.Details is [(_, "versionId"), ..];
-            return entry with { Refusal = isVersion ? S3Exception.NoSuchVersion(entry.Key, entry.Version!) : invalid };
+            bool isVersion = exception.Details is [(_, "versionId"), ..];
+            return entry with { Refusal = isVersion ? S3Exception.NoSuchVersion(entry.Key, entry.Version!) : exception };
         }
     }
 }

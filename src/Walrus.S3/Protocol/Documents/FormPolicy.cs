@@ -23,7 +23,7 @@ internal sealed class FormPolicy
             foreach (JsonElement condition in document.RootElement.GetProperty("conditions").EnumerateArray())
                 Add(condition);
         }
-        catch (Exception invalid) when (invalid is FormatException or JsonException or KeyNotFoundException or InvalidOperationException)
+        catch (Exception ex) when (ex is FormatException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
             throw Invalid("It must be JSON in base64, with an \"expiration\" such as 2030-01-31T00:00:00Z and a list of \"conditions\".");
         }

@@ -60,9 +60,9 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock cloc
                 Field("Key", entry.Key), Field("VersionId", entry.Version),
                 Field("DeleteMarker", marker is null ? null : true), Field("DeleteMarkerVersionId", marker?.VersionName));
         }
-        catch (S3Exception refusal)
+        catch (S3Exception exception)
         {
-            return Describe(entry, refusal);
+            return Describe(entry, exception);
         }
     }
 

@@ -83,9 +83,9 @@ internal sealed class FormEndpoint(
                     throw S3Exception.InvalidArgument($"The form has the field '{name}' twice.");
             }
         }
-        catch (Exception broken) when (broken is InvalidDataException or IOException || silence.IsCancellationRequested)
+        catch (Exception ex) when (ex is InvalidDataException or IOException || silence.IsCancellationRequested)
         {
-            throw new S3Exception(400, "MalformedPOSTRequest", $"The body is not a complete form. {broken.Message}");
+            throw new S3Exception(400, "MalformedPOSTRequest", $"The body is not a complete form. {ex.Message}");
         }
 
         throw S3Exception.InvalidArgument("The form has no field 'file'.");

@@ -50,9 +50,9 @@ internal sealed class LockEndpoints(
         {
             order = request.Document is [] ? new() : JsonSerializer.Deserialize(request.Document, S3Json.Default.S3LockedRestoreOrder);
         }
-        catch (JsonException malformed)
+        catch (JsonException exception)
         {
-            throw S3Exception.InvalidArgument($"Invalid JSON at {malformed.Path}: expected oldKey, before and discardsSnapshot.");
+            throw S3Exception.InvalidArgument($"Invalid JSON at {exception.Path}: expected oldKey, before and discardsSnapshot.");
         }
 
         if (order is not { OldKey: null or { Length: KeyBytes } })
@@ -85,9 +85,9 @@ internal sealed class LockEndpoints(
                 proofs.AddRange(made.OrderBy(static proof => proof.Checkpoint.Header.Height));
             }
         }
-        catch (ProofUnavailableException unavailable)
+        catch (ProofUnavailableException exception)
         {
-            throw S3Exception.SlowDown($"The network gives no proof now: {unavailable.Message}.");
+            throw S3Exception.SlowDown($"The network gives no proof now: {exception.Message}.");
         }
 
         return proofs.Find(static proof => !(proof.Evidence.Value?.PermanentEnd > proof.Checkpoint.Header.Epoch)) is { } lost

@@ -100,7 +100,7 @@ internal sealed class WebsiteEndpoint(CatalogDatabase catalog, RequestAccess acc
                 await access.DecideAsync(request, S3Action.GetObject, RequestKind.Plain);
                 return new Readable(path, request.Found, request.Permit);
             }
-            catch (S3Exception denied) when (denied.Status == StatusCodes.Status403Forbidden)
+            catch (S3Exception ex) when (ex.Status == StatusCodes.Status403Forbidden)
             {
                 return null;
             }

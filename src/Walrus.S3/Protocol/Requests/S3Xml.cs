@@ -95,9 +95,9 @@ internal static class S3Xml
             var element = XElement.Load(reader);
             return element.Name.LocalName == root ? element : throw new XmlException($"Its root is {element.Name.LocalName}.");
         }
-        catch (XmlException malformed)
+        catch (XmlException exception)
         {
-            throw S3Exception.MalformedXml($"The body is not a valid {root} document. {malformed.Message}");
+            throw S3Exception.MalformedXml($"The body is not a valid {root} document. {exception.Message}");
         }
     }
 

@@ -91,7 +91,7 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
             {
                 return await container.GetBlobClient(AzureNames.Identity(prefix)).ExistsAsync(cancellationToken);
             }
-            catch (RequestFailedException error) when (error.Status == 403)
+            catch (RequestFailedException ex) when (ex.Status == 403)
             {
                 return false;
             }
@@ -299,9 +299,9 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
         {
             return new LocalDevice(folder).Lock(LogFormat.LockFile);
         }
-        catch (DeviceLockedException locked)
+        catch (DeviceLockedException exception)
         {
-            throw new StoreLockedException(folder, locked);
+            throw new StoreLockedException(folder, exception);
         }
     }
 
@@ -378,10 +378,10 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
         {
             return await requests;
         }
-        catch (Exception error) when (AzureErrors.IsFailure(error) || error is AggregateException)
+        catch (Exception ex) when (AzureErrors.IsFailure(ex) || ex is AggregateException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw new StoreUnreachableException(_container.Describe(error), error);
+            throw new StoreUnreachableException(_container.Describe(ex), ex);
         }
     }
 }

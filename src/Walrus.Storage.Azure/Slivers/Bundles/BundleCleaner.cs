@@ -93,9 +93,9 @@ internal sealed class BundleCleaner(GarbageCheck check, BundleIndex index, Index
             {
                 await work(item, token);
             }
-            catch (Azure.RequestFailedException error) when (AzureErrors.IsConditionNotMet(error))
+            catch (Azure.RequestFailedException ex) when (AzureErrors.IsConditionNotMet(ex))
             {
-                refusal = ExceptionDispatchInfo.Capture(error);
+                refusal = ExceptionDispatchInfo.Capture(ex);
             }
         });
         refusal?.Throw();

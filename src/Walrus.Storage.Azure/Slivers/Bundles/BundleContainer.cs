@@ -46,7 +46,7 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
             BlobDownloadResult blob = await _identity.DownloadContentAsync(cancellationToken);
             return (StoreStamp.Parse(blob.Content, _identity.Name), blob.Details.ETag);
         }
-        catch (RequestFailedException error) when (error.Status == 404)
+        catch (RequestFailedException ex) when (ex.Status == 404)
         {
             return null;
         }
@@ -64,7 +64,7 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
             await _identity.UploadAsync(BinaryData.FromBytes(stamp.ToBytes()), options, cancellationToken);
             return true;
         }
-        catch (RequestFailedException error) when (error.ErrorCode is "ConditionNotMet" or "BlobAlreadyExists")
+        catch (RequestFailedException ex) when (ex.ErrorCode is "ConditionNotMet" or "BlobAlreadyExists")
         {
             // The Azure client retries if a response is lost, so the conflict may be with this call's own write.
             return (await ReadStampAsync(cancellationToken))?.Stamp == stamp;
@@ -98,10 +98,10 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
                 await ReadRunAsync(Blob(name.Path), run, cancellationToken);
             return true;
         }
-        catch (RequestFailedException error) when (error.ErrorCode == "BlobNotFound" || error.Status == 416)
+        catch (RequestFailedException ex) when (ex.ErrorCode == "BlobNotFound" || ex.Status == 416)
         {
             // A missing container or a 404 from a proxy is not caught, because it does not prove that the bundle is missing.
-            return error.Status == 416;
+            return ex.Status == 416;
         }
     }
 
@@ -132,7 +132,7 @@ internal sealed class BundleContainer(BlobContainerClient container, string pref
             BlobProperties properties = await Blob(name.Path).GetPropertiesAsync(cancellationToken: cancellationToken);
             return (true, await ReadTableAsync(name, properties.ContentLength, properties.Metadata, cancellationToken));
         }
-        catch (RequestFailedException error) when (error.ErrorCode == "BlobNotFound")
+        catch (RequestFailedException ex) when (ex.ErrorCode == "BlobNotFound")
         {
             return (false, null);
         }

@@ -223,7 +223,7 @@ internal sealed class BundleIndex(string? folder) : IDisposable
             if (Directory.Exists(folder))
                 Directory.Delete(folder, recursive: true);
         }
-        catch (Exception error) when (!IsOnDisk && error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (!IsOnDisk && ex is IOException or UnauthorizedAccessException)
         {
             // The disk failure has already been reported, and the next stamp invalidates any files that remain.
         }
@@ -301,10 +301,10 @@ internal sealed class BundleIndex(string? folder) : IDisposable
         {
             return _failure is { } failure ? throw new StoreUnreachableException(failure) : work();
         }
-        catch (Exception error) when (error is IndexFailedException or IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IndexFailedException or IOException or UnauthorizedAccessException)
         {
-            _failure = $"The index in {folder ?? "memory"} cannot be used: {error.Message.TrimEnd('.')}.";
-            throw new StoreUnreachableException(_failure, error);
+            _failure = $"The index in {folder ?? "memory"} cannot be used: {ex.Message.TrimEnd('.')}.";
+            throw new StoreUnreachableException(_failure, ex);
         }
     }
 

@@ -108,9 +108,9 @@ internal sealed class BundleWriter(BundleContainer container, BundleIndex index)
             Refusal = null;
             return bundle;
         }
-        catch (Exception error) when (AzureErrors.IsFailure(error) && !cancellationToken.IsCancellationRequested)
+        catch (Exception ex) when (AzureErrors.IsFailure(ex) && !cancellationToken.IsCancellationRequested)
         {
-            throw new StoreUnwritableException(container.Location, Refusal = container.Describe(error), error);
+            throw new StoreUnwritableException(container.Location, Refusal = container.Describe(ex), ex);
         }
     }
 

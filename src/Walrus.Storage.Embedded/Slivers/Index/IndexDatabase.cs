@@ -81,9 +81,9 @@ internal sealed unsafe class IndexDatabase : IDisposable
             Directory.CreateDirectory(folder);
             IndexManifest.Verify(folder);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new IndexFailedException(error.Message, error);
+            throw new IndexFailedException(ex.Message, ex);
         }
         return new IndexDatabase(folder, environment: 0);
     }

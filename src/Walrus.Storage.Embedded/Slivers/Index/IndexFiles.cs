@@ -70,7 +70,7 @@ internal sealed class IndexFiles(string? folder)
         {
             Directory.Delete(PathOf(number), recursive: true);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             // The folder is no longer used, so a later start can remove it.
         }

@@ -70,9 +70,9 @@ internal sealed class IndexOpening(
 
             LacksSegments |= Recovery.LacksSegments;
         }
-        catch (IndexFailedException failure)
+        catch (IndexFailedException exception)
         {
-            _failure = failure;
+            _failure = exception;
         }
         catch
         {

@@ -36,9 +36,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         {
             return QueryUnderLock(argument, question);
         }
-        catch (IndexFailedException failure)
+        catch (IndexFailedException exception)
         {
-            WaitForRebuild(asked, failure);
+            WaitForRebuild(asked, exception);
             return QueryUnderLock(argument, question);
         }
     }
@@ -50,9 +50,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         {
             return question(_contents);
         }
-        catch (IndexFailedException failure)
+        catch (IndexFailedException exception)
         {
-            await RebuildAsync(_contents, failure);
+            await RebuildAsync(_contents, exception);
             return question(_contents);
         }
     }
@@ -68,9 +68,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
             change(_contents);
             return true;
         }
-        catch (IndexFailedException failure)
+        catch (IndexFailedException exception)
         {
-            await RebuildAsync(_contents, failure);
+            await RebuildAsync(_contents, exception);
             return false;
         }
     }
@@ -88,9 +88,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         {
             await reclaim(new LogReclaim(currentLog(), _contents));
         }
-        catch (IndexFailedException failure)
+        catch (IndexFailedException exception)
         {
-            await RebuildAsync(_contents, failure);
+            await RebuildAsync(_contents, exception);
             await reclaim(new LogReclaim(currentLog(), _contents));
         }
     }
@@ -105,9 +105,9 @@ internal sealed class StoreIndex(OpenedLog opened, WriteQueue queue, Func<Sliver
         {
             Replace(_files.Create(storeId));
         }
-        catch (IndexFailedException failure)
+        catch (IndexFailedException exception)
         {
-            Replace(_files.CreateInMemory(storeId, failure));
+            Replace(_files.CreateInMemory(storeId, exception));
         }
 
         _files.Accept();

@@ -78,9 +78,9 @@ internal sealed class CachedHandle : IDisposable
         {
             return (_device.Open(_name, FileAccess.ReadWrite), null);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            return (_device.Open(_name, FileAccess.Read), error.Message);
+            return (_device.Open(_name, FileAccess.Read), ex.Message);
         }
     }
 

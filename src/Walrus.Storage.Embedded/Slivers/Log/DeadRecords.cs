@@ -48,7 +48,7 @@ internal sealed class DeadRecords(SliverLog log)
         {
             return await ConfirmAsync(garbage, await ReadDeletionAsync(garbage));
         }
-        catch (Exception error) when (error is IOException or StoreUnreachableException)
+        catch (Exception ex) when (ex is IOException or StoreUnreachableException)
         {
             return null;
         }
@@ -92,7 +92,7 @@ internal sealed class DeadRecords(SliverLog log)
             await walk.NextAsync(CancellationToken.None);
             return !await walk.NextAsync(CancellationToken.None) || !walk.Location.IsPart;
         }
-        catch (Exception error) when (error is IOException or StoreUnreachableException)
+        catch (Exception ex) when (ex is IOException or StoreUnreachableException)
         {
             return false;
         }

@@ -33,10 +33,10 @@ internal sealed class GroupCommit(Func<Task> commit)
                 await commit();
                 waiting.SetResult();
             }
-            catch (Exception error)
+            catch (Exception exception)
             {
                 // Pass any error to the callers that are waiting for this commit.
-                waiting.SetException(error);
+                waiting.SetException(exception);
             }
         }
     }

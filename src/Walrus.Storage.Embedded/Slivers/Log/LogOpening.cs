@@ -62,14 +62,14 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         {
             _lock = device.Lock(LogFormat.LockFile);
         }
-        catch (DeviceLockedException error)
+        catch (DeviceLockedException exception)
         {
-            throw new StoreLockedException(device.Location, error);
+            throw new StoreLockedException(device.Location, exception);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             // If the lock file cannot be written, no other process can write to this disk either.
-            _unwritable = error.Message;
+            _unwritable = ex.Message;
         }
     }
 
@@ -136,9 +136,9 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
             log.SetDurable(durable);
             contents.PersistIfNew();
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnwritableException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or StoreUnwritableException)
         {
-            log.Broken = error.Message;
+            log.Broken = ex.Message;
         }
         catch (IndexFailedException)
         {
@@ -153,9 +153,9 @@ internal sealed class LogOpening(IStorageDevice device, string? indexFolder, Emb
         {
             write();
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            _unwritable ??= error.Message;
+            _unwritable ??= ex.Message;
         }
     }
 }

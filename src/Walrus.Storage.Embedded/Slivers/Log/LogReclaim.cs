@@ -167,7 +167,7 @@ internal sealed class LogReclaim(SliverLog log, IndexContents contents)
             await change(segment);
             return true;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnwritableException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or StoreUnwritableException)
         {
             segment.IsPostponed = true;
             return false;
@@ -210,7 +210,7 @@ internal sealed class LogReclaim(SliverLog log, IndexContents contents)
             log.Remove(segment);
             return true;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or StoreUnreachableException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or StoreUnreachableException)
         {
             // Postpone the segment, because retrying a bad sector on every flush would stall the writer.
             segment.IsPostponed = true;

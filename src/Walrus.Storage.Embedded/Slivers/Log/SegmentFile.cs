@@ -145,9 +145,9 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
         {
             return _handle.Acquire();
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException && !IsDamage(error))
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException && !IsDamage(ex))
         {
-            throw new StoreUnreachableException($"{Name} in {device.Location} cannot be opened: {error.Message}", error);
+            throw new StoreUnreachableException($"{Name} in {device.Location} cannot be opened: {ex.Message}", ex);
         }
     }
 
@@ -160,7 +160,7 @@ internal sealed class SegmentFile(IStorageDevice device, uint number, SegmentSiz
         {
             return _handle.Acquire();
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             return null;
         }

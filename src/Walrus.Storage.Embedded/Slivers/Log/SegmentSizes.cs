@@ -88,7 +88,7 @@ internal sealed class SegmentSizes
             _total += measured - known;
             return measured;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ObjectDisposedException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
             // Keep the last known size. Reads and writes will report a failing disk, and the scrub triggers a new measurement.
             return known;

@@ -140,10 +140,10 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
                 (_marked, LastMark) = (durable, new LogMark(start, _opening));
             return locations;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             CutBack(segment);
-            throw new StoreUnwritableException(device.Location, error.Message, error);
+            throw new StoreUnwritableException(device.Location, ex.Message, ex);
         }
         finally
         {
@@ -214,9 +214,9 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             foreach (LogRange range in LogRange.Merge(records))
                 await ZeroAsync(Find(range.Segment)!, range);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new StoreUnwritableException(device.Location, error.Message, error);
+            throw new StoreUnwritableException(device.Location, ex.Message, ex);
         }
     }
 
@@ -355,9 +355,9 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
             }
             return segment;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new StoreUnwritableException(device.Location, error.Message, error);
+            throw new StoreUnwritableException(device.Location, ex.Message, ex);
         }
     }
 
@@ -384,9 +384,9 @@ internal sealed class SliverLog(IStorageDevice device, EmbeddedStoreOptions opti
         {
             segment.File.Truncate(segment.End);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            Broken = $"a write failed and its remains could not be cut: {error.Message}";
+            Broken = $"a write failed and its remains could not be cut: {ex.Message}";
         }
     }
 }

@@ -47,9 +47,9 @@ internal sealed class StoreIdentity(IStorageDevice device, Func<Guid> newId)
             device.SyncNames();
             return storeId;
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            throw new StoreUnwritableException(device.Location, error.Message, error);
+            throw new StoreUnwritableException(device.Location, ex.Message, ex);
         }
     }
 

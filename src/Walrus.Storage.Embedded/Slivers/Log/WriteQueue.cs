@@ -147,9 +147,9 @@ internal sealed class ExclusiveRequest(Func<ValueTask> work)
             await work();
             SetResult();
         }
-        catch (Exception error)
+        catch (Exception exception)
         {
-            SetException(error);
+            SetException(exception);
         }
     }
 }

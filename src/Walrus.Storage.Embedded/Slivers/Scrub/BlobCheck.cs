@@ -71,7 +71,7 @@ internal sealed class BlobCheck(ISliverStore store, StoreWriter writer, BlobId b
         {
             return _log.Find(number) is { } segment && await check(new LogSegment(new UncachedFile(segment.File), number, end: null));
         }
-        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        catch (Exception ex) when (ex is IOException or ObjectDisposedException)
         {
             return false;
         }

@@ -55,9 +55,9 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
             if (!await check.RunAsync(cancellationToken))
                 pass = pass with { Suspects = pass.Suspects.Add(next.Number) };
         }
-        catch (StoreUnreachableException closed)
+        catch (StoreUnreachableException exception)
         {
-            pass = pass with { Skipped = closed.Message };
+            pass = pass with { Skipped = exception.Message };
         }
 
         return pass with { Segment = next.Number, Totals = pass.Totals.Plus(check.Totals) };
@@ -76,9 +76,9 @@ internal sealed class DiskOrderScrub(ISliverStore store, IStorageDevice device, 
             {
                 damaged += rows.Count == 0 ? 0 : await new BlobCheck(store, writer, blob, callbacks).RunAsync(rows, cancellationToken);
             }
-            catch (Exception error) when (error is StoreUnreachableException or StoreUnwritableException or IOException)
+            catch (Exception ex) when (ex is StoreUnreachableException or StoreUnwritableException or IOException)
             {
-                pass = pass with { Skipped = error.Message };
+                pass = pass with { Skipped = ex.Message };
             }
         }
 

@@ -34,7 +34,7 @@ internal sealed class SegmentCheck(ISliverStore store, StoreWriter writer, Slive
                 writer.ReportWrongIndex(segment);
             return _foundBytes == _use.LiveBytes && !_differsFromCache;
         }
-        catch (Exception error) when (error is IOException || (error is ObjectDisposedException && log.Find(segment.Number) is null))
+        catch (Exception ex) when (ex is IOException || (ex is ObjectDisposedException && log.Find(segment.Number) is null))
         {
             // A sector is unreadable, or the segment is gone. Reading its entries individually will show which ones are lost.
             return false;

@@ -210,7 +210,7 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
                 byte[] start = new byte[4096];
                 TemporaryFiles.Add(start[..RandomAccess.Read(file, start, fileOffset: 0)]);
             }
-            catch (Exception closed) when (closed is IOException or UnauthorizedAccessException or NotSupportedException)
+            catch (Exception ex) when (ex is IOException or UnauthorizedAccessException or NotSupportedException)
             {
                 // The descriptor belonged to another test, which has closed it in the meantime.
             }

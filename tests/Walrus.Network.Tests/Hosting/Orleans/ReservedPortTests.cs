@@ -32,7 +32,7 @@ public sealed class ReservedPortTests
             other.Bind(new IPEndPoint(IPAddress.Any, port));
             return false;
         }
-        catch (SocketException taken) when (taken.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
+        catch (SocketException ex) when (ex.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
         {
             return true;
         }

@@ -93,9 +93,9 @@ public sealed class EpochStepsTests
         {
             await network.Holder.SubmitAsync(step);
         }
-        catch (LedgerRefusedException refused)
+        catch (LedgerRefusedException exception)
         {
-            Assert.Contains(refused.Reason, (string[])["EWrongEpochState", "ENextCommitteeIsEmpty"]);
+            Assert.Contains(exception.Reason, (string[])["EWrongEpochState", "ENextCommitteeIsEmpty"]);
         }
     }
 

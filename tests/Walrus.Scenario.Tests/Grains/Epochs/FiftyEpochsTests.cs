@@ -78,7 +78,7 @@ public sealed class FiftyEpochsTests
             await network.Holder.RequestWithdrawalAsync(stake);
             _leaving.Enqueue(stake);
         }
-        catch (LedgerRefusedException refused) when (refused.Reason == "EWithdrawDirectly")
+        catch (LedgerRefusedException ex) when (ex.Reason == "EWithdrawDirectly")
         {
             // The node is not in any committee, so the stake can be withdrawn immediately.
             await WithdrawAsync(network, stake);

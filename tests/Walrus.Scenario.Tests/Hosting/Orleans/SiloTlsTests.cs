@@ -59,7 +59,7 @@ public sealed class SiloTlsTests
             await tls.AuthenticateAsClientAsync(options, Stop);
             return await tls.ReadAsync(new byte[1], Stop) == 1;
         }
-        catch (Exception refused) when (refused is IOException or AuthenticationException)
+        catch (Exception ex) when (ex is IOException or AuthenticationException)
         {
             return false;
         }

@@ -99,9 +99,9 @@ public sealed class RecoveryTests
             using PooledBytes repaired = await NodeMonitor.GetAsync(network, key);
             return false;
         }
-        catch (StorageNodeRefusedException refused)
+        catch (StorageNodeRefusedException exception)
         {
-            Assert.Equal(StorageNodeReason.SliverNotFound, refused.Reason);
+            Assert.Equal(StorageNodeReason.SliverNotFound, exception.Reason);
             return true;
         }
     }

@@ -76,9 +76,9 @@ public sealed class OperatorSimulationTests
             Finish(world);
             return world.Chain;
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            throw new InvalidOperationException($"Seed {seed} of {story.Name} failed: {failure.Message}", failure);
+            throw new InvalidOperationException($"Seed {seed} of {story.Name} failed: {exception.Message}", exception);
         }
     }
 

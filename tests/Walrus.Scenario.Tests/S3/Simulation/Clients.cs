@@ -110,15 +110,15 @@ internal sealed class Clients(int seed, Site site, Requests requests, Timeline t
                 await change.Send();
                 _acknowledged.Enqueue(change);
             }
-            catch (S3ClientException refusal) when (refusal.Code == "AccessDenied" && isDeletion)
+            catch (S3ClientException ex) when (ex.Code == "AccessDenied" && isDeletion)
             {
                 Assert.True(change.Removes!.MayBeLocked, $"{change.Removes} has no lock, but cannot be deleted.");
             }
-            catch (S3ClientException refusal) when (refusal.Code is "QuotaExceeded" or "SlowDown" && !isDeletion)
+            catch (S3ClientException ex) when (ex.Code is "QuotaExceeded" or "SlowDown" && !isDeletion)
             {
-                _failed.Enqueue((change, refusal.Message));
+                _failed.Enqueue((change, ex.Message));
             }
-            catch (S3ClientException broken) when (broken.Code is null && ExpectsKill)
+            catch (S3ClientException ex) when (ex.Code is null && ExpectsKill)
             {
                 _failed.Enqueue((change, "no response"));
             }

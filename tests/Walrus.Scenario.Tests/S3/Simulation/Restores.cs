@@ -26,7 +26,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
         {
             return $"{(await site.S3.TakeSnapshotAsync(CancellationToken.None)).Objects} objects";
         }
-        catch (S3ClientException refusal) when (mayLackRoom && refusal.Code == "QuotaExceeded")
+        catch (S3ClientException ex) when (mayLackRoom && ex.Code == "QuotaExceeded")
         {
             return "the restored files do not fit yet";
         }

@@ -175,9 +175,9 @@ internal sealed class SpaceSimulation
             string status = JsonSerializer.Serialize(await _site.GetStatusAsync(), S3Json.Default.S3StatusBody);
             return $"Status: {status}\nHealth: {await health.Content.ReadAsStringAsync()}";
         }
-        catch (Exception failure) when (failure is S3ClientException or HttpRequestException)
+        catch (Exception ex) when (ex is S3ClientException or HttpRequestException)
         {
-            return $"S3 has no status: {failure.Message}";
+            return $"S3 has no status: {ex.Message}";
         }
     }
 }

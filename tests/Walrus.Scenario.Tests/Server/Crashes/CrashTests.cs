@@ -54,8 +54,8 @@ public sealed class CrashTests
                 {
                     acknowledged[i] = (await client.StoreAsync(contents[i], epochs: 5)).BlobId;
                 }
-                catch (Exception broken)
-                    when (ConnectionFailure.IsBroken(broken) || broken is WalrusRequestException or TaskCanceledException)
+                catch (Exception ex)
+                    when (ConnectionFailure.IsBroken(ex) || ex is WalrusRequestException or TaskCanceledException)
                 {
                     // The server was killed during this upload, so it was not acknowledged.
                     Assert.False(acknowledged.ContainsKey(i));

@@ -58,7 +58,7 @@ public sealed class KillPointTests
             await new WalrusTestClient(gateway).StoreAsync(Bytes(blob), epochs: 5);
             return true;
         }
-        catch (Exception failure) when (ConnectionFailure.IsBroken(failure))
+        catch (Exception ex) when (ConnectionFailure.IsBroken(ex))
         {
             // The server was killed during this upload, so it was not acknowledged.
             return false;

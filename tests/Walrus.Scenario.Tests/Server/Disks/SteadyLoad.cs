@@ -57,9 +57,9 @@ internal sealed class SteadyLoad : IAsyncDisposable
                 _acknowledged.Enqueue(((await _client.StoreAsync(Bytes.Random(seed, BlobBytes), epochs: 20)).BlobId, seed));
                 await ReadAsync(_acknowledged.ElementAt(new Random(seed).Next(_acknowledged.Count)));
             }
-            catch (Exception failure) when (ConnectionFailure.IsBroken(failure) || failure is WalrusRequestException)
+            catch (Exception ex) when (ConnectionFailure.IsBroken(ex) || ex is WalrusRequestException)
             {
-                Assert.True(phase != Volatile.Read(ref _phase), $"A request failed while the server ran: {failure}");
+                Assert.True(phase != Volatile.Read(ref _phase), $"A request failed while the server ran: {ex}");
             }
         }
     }

@@ -25,7 +25,7 @@ internal sealed class MemoryGroup(string folder) : IDisposable
             File.WriteAllText(Path.Combine(folder, limitFile), $"{bytes}");
             return new MemoryGroup(folder);
         }
-        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
             if (Directory.Exists(folder))
                 Directory.Delete(folder);

@@ -98,7 +98,7 @@ public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposab
                     await users.DeleteAsync($"{user}-{round - 1}-{(user == 0 ? "large" : "small")}");
             }
         }
-        catch (Exception broken) when (_isKilled && ConnectionFailure.IsBroken(broken))
+        catch (Exception ex) when (_isKilled && ConnectionFailure.IsBroken(ex))
         {
             // Requests are expected to fail once the server has been killed.
         }

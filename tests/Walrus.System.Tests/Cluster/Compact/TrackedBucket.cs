@@ -127,9 +127,9 @@ internal sealed class TrackedBucket(string name, S3Client client, ITestOutputHel
             }
             while (await pace.WaitForNextTickAsync(Stop) && !running.IsCompleted);
         }
-        catch (S3ClientException failure) when (ExpectsCrash && failure.Code is null)
+        catch (S3ClientException ex) when (ExpectsCrash && ex.Code is null)
         {
-            output.WriteLine($"The crash interrupted a request: {failure.Message}");
+            output.WriteLine($"The crash interrupted a request: {ex.Message}");
         }
         finally
         {

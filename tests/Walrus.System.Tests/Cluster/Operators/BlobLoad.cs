@@ -43,12 +43,12 @@ internal sealed class BlobLoad(OperatorNetwork network)
                 network.Note($"A store at {at.Name} took {took.TotalSeconds:F1} s.");
             return null;
         }
-        catch (Exception failure) when (failure is WalrusRequestException or HttpRequestException or OperationCanceledException)
+        catch (Exception ex) when (ex is WalrusRequestException or HttpRequestException or OperationCanceledException)
         {
             Interlocked.Increment(ref _failures);
-            if (failure is not HttpRequestException)
-                network.Note($"A store at {at.Name} failed. {failure.Message}");
-            return failure;
+            if (ex is not HttpRequestException)
+                network.Note($"A store at {at.Name} failed. {ex.Message}");
+            return ex;
         }
     }
 

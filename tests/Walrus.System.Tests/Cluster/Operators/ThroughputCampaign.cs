@@ -143,7 +143,7 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
                 Assert.True((await at.Ledger.SubmitAsync(signed)).Status.IsOk);
                 return true;
             }
-            catch (LedgerApiException unknown) when (unknown.Reason == "OUTCOME_UNKNOWN")
+            catch (LedgerApiException ex) when (ex.Reason == "OUTCOME_UNKNOWN")
             {
                 return false;
             }

@@ -245,7 +245,7 @@ internal static class HttpAttempts
             using HttpResponseMessage response = await http.SendAsync(request, timeout.Token);
             return (response.StatusCode, await response.Content.ReadAsByteArrayAsync());
         }
-        catch (Exception silence) when (silence is HttpRequestException or OperationCanceledException)
+        catch (Exception ex) when (ex is HttpRequestException or OperationCanceledException)
         {
             return (0, []);
         }

@@ -81,7 +81,7 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
             Check(blob, await new WalrusTestClient(cluster.Gateway(gateway)).ReadAsync(_stored[blob]));
             return true;
         }
-        catch (WalrusRequestException behind) when (behind.Body.Contains("REPLICA_BEHIND", StringComparison.Ordinal))
+        catch (WalrusRequestException ex) when (ex.Body.Contains("REPLICA_BEHIND", StringComparison.Ordinal))
         {
             return false;
         }
@@ -118,10 +118,10 @@ internal sealed class ClientLoad(ServerCluster cluster, int writers, int readers
             {
                 return await request(new WalrusTestClient(cluster.Gateway(gateway)));
             }
-            catch (Exception failure)
-                when (ConnectionFailure.IsBroken(failure) || failure is WalrusRequestException or TaskCanceledException)
+            catch (Exception ex)
+                when (ConnectionFailure.IsBroken(ex) || ex is WalrusRequestException or TaskCanceledException)
             {
-                _failed.Enqueue(new FailedAttempt(what, gateway, begun, failure));
+                _failed.Enqueue(new FailedAttempt(what, gateway, begun, ex));
                 if (attempt == cluster.Gateways)
                     throw;
             }

@@ -100,9 +100,9 @@ internal sealed class RollingRestart
                     member => nodes.For(member.Url, member.NetworkKey).GetHealthAsync(detailed: false, cancellationToken)));
             return reports.All(static report => report.ShardSummary.Ready == report.ShardSummary.Owned);
         }
-        catch (StorageNodeException starting)
+        catch (StorageNodeException exception)
         {
-            Say(starting.Message);
+            Say(exception.Message);
             return false;
         }
     }

@@ -158,7 +158,7 @@ internal sealed class ChangeLoad : IDisposable
             _possible[key] = [next];
             return true;
         }
-        catch (Exception failure) when (DescribeOutage(failure) is { } outage)
+        catch (Exception ex) when (DescribeOutage(ex) is { } outage)
         {
             _failures.AddOrUpdate(outage, 1, static (_, count) => count + 1);
             return false;

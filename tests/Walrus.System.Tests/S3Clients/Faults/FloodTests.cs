@@ -115,7 +115,7 @@ public sealed class FloodTests(ITestOutputHelper output) : IAsyncLifetime
             await stream.ReadExactlyAsync(answer, stop);
             return Encoding.ASCII.GetString(answer)[^3..];
         }
-        catch (Exception end) when (end is IOException or SocketException or OperationCanceledException)
+        catch (Exception ex) when (ex is IOException or SocketException or OperationCanceledException)
         {
             return "closed";
         }

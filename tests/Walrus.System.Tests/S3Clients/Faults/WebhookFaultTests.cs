@@ -153,7 +153,7 @@ public sealed class WebhookFaultTests : IDisposable
             {
                 return await Client.CallAsync(call, default);
             }
-            catch (S3ClientException failure) when (failure.Code is not "InternalError")
+            catch (S3ClientException ex) when (ex.Code is not "InternalError")
             {
                 return null;
             }

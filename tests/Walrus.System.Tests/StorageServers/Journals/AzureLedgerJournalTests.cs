@@ -170,7 +170,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
                 head = await journal.AppendAsync(head, [Bytes.Of($"{writer}:{round}")], Cancel);
                 round++;
             }
-            catch (Exception error) when (error is JournalConflictException or JournalUnknownOutcomeException)
+            catch (Exception ex) when (ex is JournalConflictException or JournalUnknownOutcomeException)
             {
                 head = await journal.AcquireWriterAsync(Cancel);
                 List<(long Position, string Text)> records = await ReadAsync(journal, 0);

@@ -73,9 +73,9 @@ internal sealed class MixedLoad(WalrusNetwork network, LoadPlan plan, TimeProvid
                 _stored.Add(new Entry(blob.BlobId, seed, length, blob.EndEpoch));
             Interlocked.Increment(ref _writes);
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
-            _failedWrites.Enqueue($"{seed}: {failure.Message}");
+            _failedWrites.Enqueue($"{seed}: {exception.Message}");
         }
     }
 
@@ -97,9 +97,9 @@ internal sealed class MixedLoad(WalrusNetwork network, LoadPlan plan, TimeProvid
                 if (!bytes.AsSpan().SequenceEqual(Content.Of(entry.Seed, entry.Length)))
                     load._failedReads.Enqueue($"{entry.Blob}: other bytes");
             }
-            catch (Exception failure)
+            catch (Exception exception)
             {
-                load._failedReads.Enqueue($"{entry.Blob}: {failure.Message}");
+                load._failedReads.Enqueue($"{entry.Blob}: {exception.Message}");
             }
         }
     }

@@ -35,7 +35,7 @@ internal sealed class WanderingStake(WalrusNetwork network, int nodes)
             await network.Holder.RequestWithdrawalAsync(stake);
             _leaving.Enqueue(stake);
         }
-        catch (LedgerRefusedException refused) when (refused.Reason == "EWithdrawDirectly")
+        catch (LedgerRefusedException ex) when (ex.Reason == "EWithdrawDirectly")
         {
             // The node is not in any committee, so the stake can be withdrawn immediately.
             await network.Holder.WithdrawAsync(stake);

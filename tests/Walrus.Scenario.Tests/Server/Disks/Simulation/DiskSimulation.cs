@@ -47,10 +47,10 @@ internal sealed class DiskSimulation : IAsyncDisposable
             await simulation.RunAsync(accidents);
             return $"{simulation._story}";
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             string log = string.Join('\n', simulation._site.Log.TakeLast(20));
-            throw new InvalidOperationException($"{simulation._story}\n{failure.Message}\nThe server's last warnings:\n{log}", failure);
+            throw new InvalidOperationException($"{simulation._story}\n{exception.Message}\nThe server's last warnings:\n{log}", exception);
         }
     }
 

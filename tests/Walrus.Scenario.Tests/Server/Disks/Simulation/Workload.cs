@@ -247,9 +247,9 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
             using HttpResponseMessage response = await _http.SendAsync(request, limit.Token);
             return new Response(response.StatusCode, await response.Content.ReadAsByteArrayAsync(limit.Token));
         }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        catch (Exception ex) when (ex is HttpRequestException or OperationCanceledException)
         {
-            return new Response(Status: null, Encoding.UTF8.GetBytes(failure.Message));
+            return new Response(Status: null, Encoding.UTF8.GetBytes(ex.Message));
         }
     }
 
