@@ -142,6 +142,7 @@ public static class WalrusServer
             log.Stop();
             host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
         });
+        using CancellationTokenRegistration deleted = EndIfDeleted(host.Services, process, stop);
         // The dashboard awaits this task when it starts.
         _ = host.Services.GetService<DashboardHost>()?.PrepareAsync();
         try
@@ -160,6 +161,17 @@ public static class WalrusServer
         if (!stop.IsMade && (process.StateFailure ?? FailureOf(host)) is { } failure)
             ExceptionDispatchInfo.Throw(failure);
         return stop.IsMade ? Stopped : Failed;
+    }
+
+    /// <summary>Limits the shutdown of a server whose files are gone, because its parts may wait for those files forever.</summary>
+    private static CancellationTokenRegistration EndIfDeleted(IServiceProvider services, ServerProcess process, StopRequest stop)
+    {
+        ISqlEngine? names = services.GetService<ISqlEngine>();
+        return services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() =>
+        {
+            if (DeletionWatch.Find(process.Parts.Journal, names) is { } deletion)
+                stop.EndInTime(Failed, deletion.Message);
+        });
     }
 
     internal static async Task StartAsync(IHost host, CancellationToken stop)

@@ -47,6 +47,22 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
         _ended.Set();
     }
 
+    /// <summary>Ends the process if a shutdown that has begun takes too long, and then prints its cause.</summary>
+    public void EndInTime(int exitCode, string? cause)
+    {
+        // Use a dedicated thread, because an exhausted thread pool may be the reason why the shutdown is slow.
+        new Thread(Wait) { IsBackground = true, Name = "stop" }.Start();
+
+        void Wait()
+        {
+            if (_ended.Wait(Limit))
+                return;
+            if (cause is not null)
+                Console.Error.WriteLine(cause);
+            ProcessExit.Now(exitCode);
+        }
+    }
+
     private void OnSignal(PosixSignalContext context)
     {
         context.Cancel = true;
@@ -64,14 +80,7 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     {
         if (Interlocked.Increment(ref _requests) > 1)
             return;
-        // Use a dedicated thread, because an exhausted thread pool may be the reason why the shutdown is slow.
-        new Thread(EndInTime) { IsBackground = true, Name = "stop" }.Start();
+        EndInTime(exitCode: 0, cause: null);
         _source.Cancel();
-    }
-
-    private void EndInTime()
-    {
-        if (!_ended.Wait(Limit))
-            ProcessExit.Now(0);
     }
 }

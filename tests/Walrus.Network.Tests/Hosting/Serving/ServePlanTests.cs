@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Walrus.Grains.Outlook;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Process;
 using Walrus.Hosting.Serving;
 using Walrus.S3.Model;
-using Walrus.Server.Tests;
 using Walrus.Support.Servers;
 
 namespace Walrus.Hosting.Tests.Serving;

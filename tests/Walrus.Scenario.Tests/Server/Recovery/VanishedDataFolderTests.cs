@@ -38,4 +38,16 @@ public sealed class VanishedDataFolderTests : IAsyncDisposable
         Assert.False(File.Exists(Path.Combine(_site.Data, "s3", "names.db")) && folder != "ledger");
         await _site.RecoverAsync("--replace");
     }
+
+    [Fact]
+    public async Task A_process_without_copies_exits_with_the_cause_and_founds_no_new_network()
+    {
+        await using ServerProcessHandle server =
+            await ServerProcessHandle.StartAsync(ServerPorts.Find(), _site.Data, "--nodes", "4", "--shards", "10");
+
+        Directory.Move(_site.Data, _site.PathOf("gone"));
+
+        Assert.Equal(1, await server.WaitForExitAsync());
+        Assert.Contains("was deleted or moved", server.Errors.Last(), StringComparison.Ordinal);
+    }
 }
