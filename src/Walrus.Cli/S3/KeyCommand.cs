@@ -71,7 +71,8 @@ internal sealed class KeyCommand(CommandConsole console)
         {
             string created = key.Created is { } time ? HumanText.Time(time) : key.IsDeclared ? "declared" : "";
             string end = key.Expires is { } expires ? HumanText.Time(expires) + (key.HasExpired(now) ? " (expired)" : "") : "";
-            table.Add(key.AccessKey, key.User, key.Rights(), created, key.Name ?? "", end, key.LastUsed is { } used ? HumanText.Time(used) : "");
+            string lastUsed = key.LastUsed is { } used ? HumanText.Time(used) : "";
+            table.Add(key.AccessKey, key.User, key.Rights(), created, key.Name ?? "", end, lastUsed);
         }
 
         return new Report(table.WriteTo, json => JsonSerializer.Serialize(json, keys, S3Json.Default.S3KeyBodyArray));

@@ -168,7 +168,8 @@ internal sealed class OptionParser(IConfiguration configuration)
     {
         IReadOnlyList<string> domains = Get(OptionTable.S3Domain);
         string? own = Get(OptionTable.S3Url)?.IdnHost;
-        return domains.Any(domain => own?.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase) == true) ? [.. domains, own!] : domains;
+        bool isBelowDomain = domains.Any(domain => own?.EndsWith($".{domain}", StringComparison.OrdinalIgnoreCase) == true);
+        return isBelowDomain ? [.. domains, own!] : domains;
     }
 
     private GatewaySettings ReadGateway() => new()
