@@ -142,7 +142,9 @@ public static class WalrusServer
             log.Stop();
             host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
         });
-        using CancellationTokenRegistration deleted = EndIfDeleted(host.Services, process, stop);
+        Exception? deletion = null;
+        using CancellationTokenRegistration deleted = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping
+            .Register(() => deletion = EndIfDeleted(host.Services, process, stop));
         // The dashboard awaits this task when it starts.
         _ = host.Services.GetService<DashboardHost>()?.PrepareAsync();
         try
@@ -153,25 +155,26 @@ public static class WalrusServer
             log.IsServing = !stop.IsMade;
             await host.WaitForShutdownAsync();
         }
-        catch (Exception) when (process.StateFailure is { } cause)
+        catch (Exception) when ((deletion ?? process.StateFailure) is { } cause)
         {
             ExceptionDispatchInfo.Throw(cause);
         }
 
-        if (!stop.IsMade && (process.StateFailure ?? FailureOf(host)) is { } failure)
+        if (!stop.IsMade && (deletion ?? process.StateFailure ?? FailureOf(host)) is { } failure)
             ExceptionDispatchInfo.Throw(failure);
         return stop.IsMade ? Stopped : Failed;
     }
 
-    /// <summary>Limits the shutdown of a server whose files are gone, because its parts may wait for those files forever.</summary>
-    private static CancellationTokenRegistration EndIfDeleted(IServiceProvider services, ServerProcess process, StopRequest stop)
+    /// <summary>
+    /// Limits the shutdown of a server whose files are gone, because its parts may wait for those files forever. Returns that failure. It
+    /// takes precedence over a failed state store, whose restart would create the folder again.
+    /// </summary>
+    private static FileNotFoundException? EndIfDeleted(IServiceProvider services, ServerProcess process, StopRequest stop)
     {
-        ISqlEngine? names = services.GetService<ISqlEngine>();
-        return services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() =>
-        {
-            if (DeletionWatch.Find(process.Parts.Journal, names) is { } deletion)
-                stop.EndInTime(Failed, deletion.Message);
-        });
+        FileNotFoundException? deletion = DeletionWatch.Find(process.Parts.Journal, services.GetService<ISqlEngine>());
+        if (deletion is not null)
+            stop.EndInTime(Failed, deletion.Message);
+        return deletion;
     }
 
     internal static async Task StartAsync(IHost host, CancellationToken stop)

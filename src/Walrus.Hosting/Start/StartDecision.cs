@@ -137,12 +137,18 @@ internal static class StartDecision
             : null;
 
     /// <summary>SQLite silently drops the commits after a damaged one. The server would then overwrite the copies that have them.</summary>
-    private static string? FindOlderNames(StartEvidence evidence) =>
-        evidence is { LedgerWasRestored: false, AreNamesRestored: false }
-        && FindLatestNames(evidence) is { } latest && NewerNames(evidence).Contains(latest)
-            ? $"S3's database lacks changes of {latest.Description}. Put the newer database back, or run `{evidence.RecoveryCommand} "
-                + "--replace`. To keep this database, start once with --ledger-was-restored."
-            : null;
+    private static string? FindOlderNames(StartEvidence evidence)
+    {
+        if (evidence.AreNamesRestored || FindLatestNames(evidence) is not { } latest || !NewerNames(evidence).Contains(latest))
+            return null;
+
+        // S3 never serves a database that is older than the newest snapshot, so the flag would discard the copies for nothing.
+        bool canBeKept = evidence.Names!.Snapshot >= latest.Names!.Version!.Snapshot;
+        if (canBeKept && evidence.LedgerWasRestored)
+            return null;
+        return $"S3's database lacks changes of {latest.Description}. Put the newer database back, or run `{evidence.RecoveryCommand} "
+            + $"--replace`.{(canBeKept ? " To keep this database, start once with --ledger-was-restored." : "")}";
+    }
 
     private static string? FindOlderLedger(StartEvidence evidence)
     {

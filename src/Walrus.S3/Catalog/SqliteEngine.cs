@@ -5,6 +5,7 @@ using System.Globalization;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 using Walrus.Core.Files;
+using Walrus.Storage.Devices;
 
 namespace Walrus.S3.Catalog;
 
@@ -22,12 +23,16 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
 
     // The writer has its own connection, because each commit invalidates the page cache of all other connections.
     private readonly ConcurrentStack<Session> _readers = [], _writers = [];
-    private volatile bool _isDisposed, _wasOpened;
+    private volatile OpenFilePath? _opened, _log;
+    private volatile bool _isDisposed;
 
-    public bool MayExist => _wasOpened || File.Exists(_file);
+    public bool MayExist => _opened is not null || File.Exists(_file);
 
-    /// <summary>Whether the file was deleted or moved while in use. Open connections still work, but their commits end with them.</summary>
-    public bool IsDeleted => _wasOpened && PortableFile.IsGone(_file);
+    /// <summary>
+    /// Whether the file or its write-ahead log was deleted or moved while in use. Open connections still work, but their commits end with
+    /// them. The log is read twice, because SQLite itself deletes it when the writer has closed.
+    /// </summary>
+    public bool IsDeleted => _opened?.IsGone() == true || (_log is { } log && log.IsGone() && log == _log);
 
     /// <summary>Whether to leave every file as it is. An ordinary connection deletes the write-ahead log when it closes.</summary>
     public bool IsReadOnly { get; init; }
@@ -68,6 +73,8 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
                 await session.RunScriptAsync(writes ? FileSettings + Settings : Settings);
             if (kind != SessionKind.OneQuery)
                 session.Execute(writes ? "BEGIN IMMEDIATE" : "BEGIN");
+            if (writes && idle is null && File.Exists($"{_file}-wal"))
+                _log = new OpenFilePath($"{_file}-wal");
             return session;
         }
         catch
@@ -96,23 +103,25 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     private SqliteConnection Connect()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (!_wasOpened && !Directory.Exists(folder))
+
+        // Another database in place of a deleted one would give some requests an empty or outdated catalog.
+        if (IsDeleted)
+            throw new SqliteException("The database was deleted or moved.", raw.SQLITE_CANTOPEN);
+        if (_opened is null && !Directory.Exists(folder))
         {
             DurableFile.CreateFolder(folder);
             PortableFile.MakeFolderPrivate(folder);
         }
 
         SqliteConnectionStringBuilder settings = new() { DataSource = _file, Pooling = false, DefaultTimeout = 10 };
-
-        // A new database in place of a deleted one would give some requests an empty catalog.
-        if (_wasOpened)
+        if (_opened is not null)
             settings.Mode = SqliteOpenMode.ReadWrite;
         if (IsReadOnly)
             (settings.DataSource, settings.Mode) = (FindReadOnlyUri(), SqliteOpenMode.ReadOnly);
         SqliteConnection connection = new(settings.ConnectionString);
         connection.CreateFunction<byte[], int, byte[], byte[]>("next_key", KeyRange.NextKey, isDeterministic: true);
         connection.Open();
-        _wasOpened = true;
+        _opened ??= new OpenFilePath(_file);
         return connection;
     }
 
@@ -170,6 +179,8 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
         {
             foreach (Change change in _changes.Values)
                 change.Dispose();
+            if (pool == engine._writers)
+                engine._log = null;
             connection.Dispose();
         }
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
-using Walrus.Core.Files;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Journals;
@@ -31,6 +30,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
 
     // The segment that this instance appends to, otherwise -1. It is read without the semaphore too.
     private long _openSegment = -1;
+    private volatile OpenFilePath? _openPath;
     private volatile bool _disposed;
 
     /// <summary>Creates a journal in the given folder, which is created if it does not exist. Nothing is read or locked yet.</summary>
@@ -212,8 +212,7 @@ public sealed class LocalLedgerJournal : ILedgerJournal
     /// Returns whether the segment that this instance appends to was deleted or moved. Appends then still succeed, and this instance can
     /// still read that segment, but its records end with the process.
     /// </summary>
-    internal bool IsDeleted() => _device is LocalDevice && Volatile.Read(ref _openSegment) is >= 0 and var segment
-        && PortableFile.IsGone(Path.Combine(_device.Location, JournalSegmentHeader.FileName(segment)));
+    internal bool IsDeleted() => _openPath?.IsGone() == true;
 
     /// <summary>Syncs the head file, so that after a power failure readers see this head even before a writer has run recovery.</summary>
     internal async ValueTask SyncHeadAsync()
@@ -266,7 +265,9 @@ public sealed class LocalLedgerJournal : ILedgerJournal
 
     private void Publish(long head)
     {
-        Volatile.Write(ref _openSegment, _tail?.Header.First ?? -1);
+        long segment = _tail?.Header.First ?? -1;
+        if (Interlocked.Exchange(ref _openSegment, segment) != segment && _device is LocalDevice)
+            _openPath = segment < 0 ? null : new OpenFilePath(Path.Combine(_device.Location, JournalSegmentHeader.FileName(segment)));
         Volatile.Write(ref _head, head);
         _appended.Set();
     }

@@ -1,6 +1,8 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.S3.Maintenance.Snapshots;
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests.Recovery;
@@ -44,6 +46,22 @@ public sealed class OlderNamesTests : IAsyncDisposable
         await _site.Services.WaitForCopiesAsync(4);
         Assert.All(_site.Disks, static disk => Assert.Single(Directory.GetDirectories(RecoverySite.FolderOn(disk).Root, "replaced_*")));
         await _site.RestartAsync();
+    }
+
+    [Fact]
+    public async Task A_database_that_is_older_than_a_snapshot_cannot_displace_the_copies()
+    {
+        await LoseCommitsAsync(async () =>
+        {
+            await _site.Users.PutAsync("later", S3Users.Small);
+            await _site.Services.GetRequiredService<CatalogSnapshots>().TakeAsync(CancellationToken.None);
+        });
+
+        Assert.DoesNotContain("--ledger-was-restored", await _site.RefusalAsync("--ledger-was-restored"), StringComparison.Ordinal);
+
+        await _site.RecoverAsync("--replace");
+        await _site.RestartAsync();
+        await _site.Users.VerifyAsync();
     }
 
     [Fact]

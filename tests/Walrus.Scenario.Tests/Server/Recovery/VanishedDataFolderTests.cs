@@ -39,6 +39,26 @@ public sealed class VanishedDataFolderTests : IAsyncDisposable
         await _site.RecoverAsync("--replace");
     }
 
+    [Theory, InlineData("ledger"), InlineData("s3/names.db"), InlineData("s3/names.db-wal")]
+    public async Task A_copy_in_place_of_an_open_file_stops_the_server(string part)
+    {
+        await _site.FoundAsync();
+        await _site.Services.WaitForCopiesAsync(4);
+        string path = Path.Combine(_site.Data, part), copy = _site.PathOf("copy");
+
+        // Each file is replaced in one step, so its path never leads nowhere.
+        foreach (string file in File.Exists(path) ? [path] : Directory.GetFiles(path, "*.journal", SearchOption.AllDirectories))
+        {
+            await using (FileStream open = new(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite), target = File.Create(copy))
+                await open.CopyToAsync(target);
+            File.Move(copy, file, overwrite: true);
+        }
+
+        await Until("the server stops by itself", () => IsStopping);
+        await _site.StopAsync();
+        await _site.RecoverAsync("--replace");
+    }
+
     [Fact]
     public async Task A_process_without_copies_exits_with_the_cause_and_founds_no_new_network()
     {
