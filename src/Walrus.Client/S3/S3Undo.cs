@@ -9,7 +9,7 @@ internal static class UndoPeriod
     /// <summary>The header that sets the period of a new bucket.</summary>
     public const string Header = "x-walrus-undo";
 
-    public const string Off = "off", Expected = "a duration from 1s to 10y, such as 7d, or off";
+    public const string Off = "off", Expected = "a duration from 1s to 10y, such as 7d or 1mo, or off";
 
     public static readonly TimeSpan Max = TimeSpan.FromDays(3652.5);
 
@@ -19,6 +19,9 @@ internal static class UndoPeriod
     {
         null => null,
         Off => TimeSpan.Zero,
+
+        // Other tools read "1M" as a month. One minute would remove nearly all old versions.
+        [.., 'M'] => null,
         _ => Quantity.TryParseDuration(text, out TimeSpan period) && IsValid(period) ? period : null,
     };
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.S3;
+using Walrus.Client.Text;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -60,6 +61,13 @@ internal sealed partial class DeclaredBuckets(
         if (declared.Webhooks is not [])
             await catalog.RequireUpgradeAsync("A notification configuration", cancellationToken);
 
+        // A shorter period removes old versions, and root may have lengthened it to keep them.
+        if (declared.Undo > TimeSpan.Zero && declared.Undo < before?.Settings.GetUndoPeriod())
+        {
+            LogLongerUndo(declared.Name, HumanText.Duration(before.Settings.GetUndoPeriod()));
+            declared = declared with { Undo = null };
+        }
+
         await catalog.WriteAsync(db => SaveAsync(db, declared, encoding), cancellationToken);
         if (before is not null && before.Encoding != encoding)
             LogConverting(declared.Name, encoding, S3Extensions.EncodingWarning);
@@ -100,4 +108,8 @@ internal sealed partial class DeclaredBuckets(
 
     [LoggerMessage(1, LogLevel.Warning, "--s3-buckets has changed the encoding of the bucket '{Bucket}' to {Encoding}. {Warning}")]
     private partial void LogConverting(string bucket, BucketEncoding encoding, string warning);
+
+    [LoggerMessage(2, LogLevel.Warning, "The bucket '{Bucket}' keeps old versions for {Period}, which is longer than --s3-buckets says. "
+        + "To shorten that, run `walrus s3 bucket set` with --undo.")]
+    private partial void LogLongerUndo(string bucket, string period);
 }

@@ -161,7 +161,7 @@ internal sealed partial class ErasedSnapshots(
 
     [LoggerMessage(
         3, LogLevel.Warning, "The nodes lack {Count} unused blobs and superseded snapshots. S3 keeps them for now ({Cause}). "
-            + "Check that the right disks are mounted, and run 'walrus s3 verify'.")]
+            + "Check that the right disks are mounted, follow the advice of 'walrus status', and run 'walrus s3 verify'.")]
     private partial void LogKept(int count, string cause);
 
     /// <summary>The progress of the check. <c>After</c> is the last of the account's objects that it has dealt with.</summary>

@@ -67,6 +67,7 @@ public sealed class DeclaredBucketTests(Networks networks)
     [InlineData("photos+cors=https://app.example/page")]
     [InlineData("photos+cors=https://*.*.example")]
     [InlineData("photos+undo=7")]
+    [InlineData("photos+undo=1M")]
     [InlineData("photos,photos+public")]
     public void An_invalid_bucket_declaration_is_rejected(string text) => Assert.Null(DeclaredBucket.TryParseList(text));
 }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
@@ -38,7 +39,7 @@ public sealed class UndoTests(Networks networks)
         await PassDaysAsync(root, 6);
         Assert.Empty(await root.ListAsync());
         await TryToDeleteVersionsAsync(application);
-        (await application.SendAsync("DELETE ")).Is("409 BucketNotEmpty");
+        (await application.SendAsync("DELETE ")).Is("403 AccessDenied");
 
         await root.CreateClient().RewindAsync(root.Name, good);
 
@@ -134,6 +135,24 @@ public sealed class UndoTests(Networks networks)
         Assert.Equal(
             ["application 604800", "own 7200", "plain 604800", "private 604800", "public ", "scratch ", "site ", "without "],
             (await root.GetStatusAsync()).Buckets.Select(static bucket => $"{bucket.Name} {bucket.Undo?.Seconds}"));
+    }
+
+    [Fact]
+    public async Task A_declaration_lengthens_the_period_but_never_shortens_it()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await network.S3.SetUndoAsync(bucket.Name, Week);
+
+        Assert.Equal(Week, await DeclareAsync("1h"));
+        Assert.Equal(2 * Week, await DeclareAsync("14d"));
+
+        async Task<TimeSpan> DeclareAsync(string period)
+        {
+            DeclaredBucket declared = DeclaredBucket.TryParseList($"{bucket.Name}+undo={period}")![0];
+            await network.Services(0).GetRequiredService<DeclaredBuckets>().ApplyAsync(declared, default);
+            return TimeSpan.FromSeconds((await bucket.DescribeAsync()).Undo!.Seconds);
+        }
     }
 
     [Fact]
