@@ -186,7 +186,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     private static string RepeatOptions(Dictionary<string, string> given) => string.Concat(
         from option in ServerOption.All
         where given.ContainsKey(option.Name) && !option.IsSecret && !ServePlan.ForOneStart.Contains(option.Name)
-        select $" --{option.Name} {ServedServer.Quote(given[option.Name])}");
+        select $" --{option.Name} {ServedServer.Quote(ServePlan.Anchor(option.Name, given[option.Name]))}");
 
     private async Task<int> RestoreAsync(
         ServerOptions options, IConfiguration configuration, ParseResult parsed, string repeated, CancellationToken cancellationToken)
@@ -225,7 +225,8 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         {
             string scope = result.Ledger is null ? "--only names" : "--discard-newer";
             string command = $"walrus restore {ServedServer.Quote(replaced)} --replace {scope}{repeated}";
-            await error.WriteLineAsync($"For 24 hours, this command undoes the restore: {command.Visible()}");
+            string time = result.Ledger is null ? "24 hours" : "24 hours, or two epochs if that is less";
+            await error.WriteLineAsync($"For {time}, this command undoes the restore: {command.Visible()}");
         }
 
         if (isDrill)
@@ -251,7 +252,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             return false;
         }
 
-        if (parsed.GetValue(_yes) || ReadAnswer is null)
+        if (parsed.GetValue(_yes) || parsed.GetValue(_json) || plan.Replaces.Count == 0 || ReadAnswer is null)
             return true;
         await error.WriteAsync("Continue? [y/N] ");
         string? answer = await Task.Run(ReadAnswer).WaitAsync(cancellationToken);

@@ -65,6 +65,8 @@ internal sealed record RestorePlan(string Source, DateTimeOffset Time, bool Rest
             yield return $"It lists {HumanText.Count(difference.DeletedObjects, "deleted object")} again, whose bytes may be gone.";
         if (difference.DeletedKeys is [_, ..] revived)
             yield return $"Warning: These deleted access keys will work again: {List(revived)}.";
+        if (difference.ChangedKeys is [_, ..] changed)
+            yield return $"Warning: These access keys get their former rights and secrets back: {List(changed)}.";
         if (difference.NewerKeys is [_, ..] dropped)
             yield return $"These newer access keys will stop working: {List(dropped)}.";
     }

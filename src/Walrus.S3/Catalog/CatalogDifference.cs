@@ -14,14 +14,17 @@ internal sealed record CatalogDifference(long NewerObjects, long NewerLocked, lo
 {
     private const int RowsPerQuery = 5000, FirstSchemaWithVersions = 3;
 
+    /// <summary>The ids of the access keys that were changed, or deleted and created again, since the backup.</summary>
+    public string[] ChangedKeys { get; init; } = [];
+
     /// <summary>Compares a catalog of any schema version with the rows of a backup, in constant memory.</summary>
     public static async Task<CatalogDifference> MeasureAsync(SqlSession db, long schema, Stream backup, DateTimeOffset now)
     {
         (long shared, long sharedLocked, long deleted) = (0, 0, 0);
-        List<string> savedKeys = [];
+        List<Key> savedKeys = [];
         foreach (SavedRow[] rows in SnapshotFormat.ReadTables(backup, "access_key", "object", "object_version").Chunk(RowsPerQuery))
         {
-            savedKeys.AddRange(from row in rows where row.Table == "access_key" select (string)row["name"]!);
+            savedKeys.AddRange(from row in rows where row.Table == "access_key" select Key.Of(row["name"], row["secret"]));
             HashSet<(long Id, long Modified)> saved =
                 [.. from row in rows where row["etag"] is string { Length: > 0 } select ((long)row["id"]!, (long)row["modified"]!)];
 
@@ -35,8 +38,12 @@ internal sealed record CatalogDifference(long NewerObjects, long NewerLocked, lo
         }
 
         (long all, long allLocked) = await CountAsync(db, schema, now);
-        List<string> keys = await db.QueryAsync("SELECT name FROM access_key", static row => row.GetString(0));
-        return new(all - shared, allLocked - sharedLocked, deleted, ListIds(savedKeys.Except(keys)), ListIds(keys.Except(savedKeys)));
+        List<Key> keys = await db.QueryAsync("SELECT name, secret FROM access_key", static row => Key.Of(row["name"], row["secret"]));
+        (string[] savedIds, string[] currentIds) = (ListIds(savedKeys), ListIds(keys));
+        return new(all - shared, allLocked - sharedLocked, deleted, [.. savedIds.Except(currentIds)], [.. currentIds.Except(savedIds)])
+        {
+            ChangedKeys = [.. ListIds(keys.Except(savedKeys)).Intersect(savedIds)],
+        };
     }
 
     private static async Task<(long All, long Locked)> CountAsync(SqlSession db, long schema, DateTimeOffset now)
@@ -55,8 +62,14 @@ internal sealed record CatalogDifference(long NewerObjects, long NewerLocked, lo
 
     private static Version Read(DbDataReader row) => new(row.GetInt64("id"), row.GetInt64("modified"), row["attributes"] as string);
 
-    private static string[] ListIds(IEnumerable<string> names) =>
-        [.. names.Select(static name => name.TrimStart(AccessKeyTable.ExtendedPrefix)).Order(StringComparer.Ordinal)];
+    private static string[] ListIds(IEnumerable<Key> keys) => [.. keys.Select(static key => key.Id).Order(StringComparer.Ordinal)];
+
+    /// <param name="Sealed">The encrypted secret and rights, which are encrypted anew whenever the key changes.</param>
+    private readonly record struct Key(string Id, string Sealed)
+    {
+        public static Key Of(object? name, object? secret) =>
+            new(((string)name!).TrimStart(AccessKeyTable.ExtendedPrefix), Convert.ToBase64String((byte[])secret!));
+    }
 
     private readonly record struct Version(long Id, long Modified, string? Attributes)
     {

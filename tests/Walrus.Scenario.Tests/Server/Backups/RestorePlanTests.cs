@@ -51,6 +51,24 @@ public sealed class RestorePlanTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_plan_names_a_key_that_was_changed_and_a_script_is_not_asked()
+    {
+        await _network.StartAsync();
+        await _network.CreateBucketsAsync();
+        S3KeyBody changed = await _network.Management.CreateKeyAsync(new("application"), Test);
+        await _network.Management.CreateKeyAsync(new("other"), Test);
+        await _network.RunAsync("backup", "old");
+        await _network.Management.ChangeKeyAsync(changed.AccessKey, new(Expires: DateTimeOffset.UtcNow.AddDays(1)), Test);
+        await _network.StopAsync();
+
+        _network.Answer = "n";
+        CommandRun restored = await _network.RunAsync("restore", "old", "--replace", "--json");
+
+        Assert.Contains($"former rights and secrets back: {changed.AccessKey}.", restored.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("will work again", restored.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_plan_admits_that_it_cannot_count_without_the_current_names()
     {
         await ChangeAfterBackupAsync();
