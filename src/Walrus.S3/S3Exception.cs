@@ -30,8 +30,11 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
 
     public static S3Exception AccessDenied(string message) => new(403, nameof(AccessDenied), message);
 
-    public static S3Exception NoSuchBucket(string bucket) =>
-        OfBucket(404, nameof(NoSuchBucket), bucket, $"The bucket '{bucket}' does not exist.");
+    public static S3Exception NoSuchBucket(string bucket, bool isFromHost = false)
+    {
+        string advice = isFromHost ? " Its name was read from the host name. If that is the endpoint, give it in --s3-url." : "";
+        return OfBucket(404, nameof(NoSuchBucket), bucket, $"The bucket '{bucket}' does not exist.{advice}");
+    }
 
     public static S3Exception OfBucket(int status, string code, string bucket, string message) =>
         new(status, code, message) { Details = [("BucketName", bucket)] };

@@ -82,6 +82,8 @@ public sealed record S3Credentials(string AccessKey, string SecretKey)
     /// </summary>
     internal static S3Credentials FromRandom(byte[] random) =>
         new($"WK{Convert.ToHexString(random, 0, 9)}", Convert.ToHexStringLower(random, 12, 20));
+
+    internal static bool IsGenerated(string accessKey) => accessKey is ['W', 'K', .. { Length: 18 } rest] && rest.All(char.IsAsciiHexDigit);
 }
 
 /// <summary>The settings, together with the key and the storage locations that the process opened for S3.</summary>

@@ -50,7 +50,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
     {
         await services.GetRequiredService<LedgerReplica>().WaitForPositionAsync(1, cancellationToken);
         IPEndPoint endpoint = parts.Endpoint!;
-        IEnumerable<string?> names = [parts.PublicUrl?.IdnHost, .. services.GetService<ListenerTls>()?.Names ?? []];
+        IEnumerable<string?> names = [parts.PublicUrl?.IdnHost, .. services.GetService<ListenerTls>()?.Domains ?? []];
         parts.Setup.EndpointNames = [.. names.OfType<string>().Where(static name => Uri.CheckHostName(name) == UriHostNameType.Dns)];
         try
         {

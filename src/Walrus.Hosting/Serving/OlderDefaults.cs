@@ -25,7 +25,8 @@ internal sealed class OlderDefaults(ServerOptions options) : IOutlookSource
         {
             yield return Notice(
                 "self_signed", "The self-signed certificate", "A new name would cut off every application.",
-                "Start once with --forget self-signed and --self-signed NAMES, and have applications trust tls/authority.pem.");
+                "Start once with --forget self-signed and --self-signed NAMES, or print the unit with one more name. Then have "
+                + "applications trust tls/authority.pem.");
         }
     }
 }

@@ -47,9 +47,12 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (before is null)
             RequireNew(folder);
 
+        SelfSignedCertificate? known = request.Forget.Contains(SelfSignedOption) ? null : before?.SelfSigned ?? before?.UnusedAuthority;
+        SelfSignedCertificate? used = ChooseCertificate(known, wasUsed: before?.SelfSigned is not null);
         ServeSettings settings = new(ChooseDisks(folder, before), ChooseOptions(before))
         {
-            SelfSigned = ChooseCertificate(before),
+            SelfSigned = used,
+            UnusedAuthority = used is null ? known : null,
             FoundedBy = before is null ? Release : before.FoundedBy,
             Variables = ListVariables(),
         };
@@ -212,12 +215,11 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         return options;
     }
 
-    private SelfSignedCertificate? ChooseCertificate(ServeSettings? before)
+    private SelfSignedCertificate? ChooseCertificate(SelfSignedCertificate? known, bool wasUsed)
     {
-        bool isDropped = request.Forget.Contains(SelfSignedOption) || CertificateOptions.Any(request.Options.ContainsKey);
-        SelfSignedCertificate? existing = isDropped ? null : before?.SelfSigned;
-        string[]? names = request.SelfSigned is { } text ? SelfSignedCertificate.ParseNames(text) : existing?.Names;
-        return names is null ? null : SelfSignedCertificate.For(names, existing, time.GetUtcNow());
+        bool staysInUse = wasUsed && !CertificateOptions.Any(request.Options.ContainsKey);
+        string[]? names = request.SelfSigned is { } text ? SelfSignedCertificate.ParseNames(text) : staysInUse ? known?.Names : null;
+        return names is null ? null : SelfSignedCertificate.For(names, known, time.GetUtcNow());
     }
 
     /// <summary>Lists the settings that come from the environment. Call this before any others are added to the configuration.</summary>
@@ -270,7 +272,9 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         if (settings.Disks.Length < 3)
             defaults["nodes"] = $"{NodesForCompact}";
 
-        IEnumerable<string> names = settings.SelfSigned?.Names.Where(static name => Uri.CheckHostName(name) == UriHostNameType.Dns) ?? [];
+        // Below a wildcard that the operator has asked for, a host name may be an endpoint instead of a bucket.
+        string[] given = settings.SelfSigned?.Names ?? [];
+        IEnumerable<string> names = given.Where(name => Uri.CheckHostName(name) == UriHostNameType.Dns && !given.Contains($"*.{name}"));
         defaults["s3-domain"] = string.Join(',', names.Append("localhost").Distinct());
         return defaults;
     }

@@ -25,6 +25,10 @@ internal sealed record ServeSettings(string[] Disks, SortedDictionary<string, st
     /// </summary>
     public SelfSignedCertificate? SelfSigned { get; init; }
 
+    /// <summary>The authority that <c>--tls-cert</c> has displaced. Applications may still trust it when the operator goes back.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SelfSignedCertificate? UnusedAuthority { get; init; }
+
     /// <summary>The release that founded the server, or null for 1.4. Such a server keeps the defaults of 1.4.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? FoundedBy { get; init; }

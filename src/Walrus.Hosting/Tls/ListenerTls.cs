@@ -35,6 +35,9 @@ internal sealed class ListenerTls(PemFiles files, TimeProvider time)
     /// <summary>The host names and addresses in the certificate, without wildcards.</summary>
     public IEnumerable<string> Names => PemCertificate.ListNames(Certificate).Where(static name => !name.StartsWith('*'));
 
+    /// <summary>The certificate's names, and the domain of each of its wildcards.</summary>
+    public IEnumerable<string> Domains => PemCertificate.ListNames(Certificate).Select(static name => name.TrimStart('*', '.'));
+
     /// <summary>The certificate for calls from this process and from other processes in the cluster.</summary>
     public InternalTls Internal { get; } = new();
 

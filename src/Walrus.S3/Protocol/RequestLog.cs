@@ -16,11 +16,10 @@ namespace Walrus.S3.Protocol;
 /// </summary>
 internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logger) : IJob, IHostedService, IDisposable
 {
-    private const int RefusalsPerMinute = 10, MaxWaitingBytes = 32 << 20, MaxIdLength = 20;
+    private const int RefusalsPerMinute = 10, MaxWaitingBytes = 32 << 20;
 
-    private readonly FixedWindowRateLimiter _refusals =
-        new(new() { PermitLimit = RefusalsPerMinute, Window = TimeSpan.FromMinutes(1), AutoReplenishment = false });
-
+    // Strangers have their own limit, so that they cannot hide the refusal of a real key.
+    private readonly FixedWindowRateLimiter _ofKnownKeys = CreateLimit(), _ofUnknownKeys = CreateLimit();
     private readonly ConcurrentQueue<byte[]> _waiting = [];
     private long _waitingBytes, _droppedLines;
 
@@ -31,7 +30,7 @@ internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logg
     /// <param name="error">The refusal, or null if the request succeeded or its client went away.</param>
     public void Add(S3Request request, string operation, int status, S3Exception? error, TimeSpan duration)
     {
-        if (error is { Status: 403 } && FindKey(request) is { } key && MayLogRefusal())
+        if (error is { Status: 403 } && FindKey(request) is { } key && MayLogRefusal(IsKnown(request) ? _ofKnownKeys : _ofUnknownKeys))
             LogRefusal(operation, $"{request.BucketName}/{request.Key}".Visible(), key.Visible(), error.Message.Visible());
         if (setup.Settings.RequestLog is null)
             return;
@@ -68,16 +67,27 @@ internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logg
 
     public Task StopAsync(CancellationToken cancellationToken) => StepAsync(cancellationToken);
 
-    public void Dispose() => _refusals.Dispose();
-
-    /// <summary>Returns the request's access key. A long unknown one is cut short, because it may be a secret in the wrong place.</summary>
-    private static string? FindKey(S3Request request) => request.Caller.Key?.AccessKey ?? request.ClaimedKey switch
+    public void Dispose()
     {
-        { Length: > MaxIdLength } unknown when request.Found.Key is null => $"{unknown[..4]}…",
-        var claimed => claimed,
-    };
+        _ofKnownKeys.Dispose();
+        _ofUnknownKeys.Dispose();
+    }
 
-    private static byte[] Format(S3Request request, string operation, int status, S3Exception? error, TimeSpan duration)
+    private static FixedWindowRateLimiter CreateLimit() =>
+        new(new() { PermitLimit = RefusalsPerMinute, Window = TimeSpan.FromMinutes(1), AutoReplenishment = false });
+
+    private bool IsKnown(S3Request request) =>
+        request.Caller.Key is not null || request.Found.Key is not null || request.ClaimedKey == setup.RootKey.AccessKey;
+
+    /// <summary>Returns the request's access key. One that may be a secret in the wrong place is cut short.</summary>
+    private string? FindKey(S3Request request)
+    {
+        if ((request.Caller.Key?.AccessKey ?? request.ClaimedKey) is not { } id)
+            return null;
+        return IsKnown(request) || S3Credentials.IsGenerated(id) ? id : $"{id[..Math.Min(4, id.Length / 3)]}…";
+    }
+
+    private byte[] Format(S3Request request, string operation, int status, S3Exception? error, TimeSpan duration)
     {
         ArrayBufferWriter<byte> line = new(512);
         using (Utf8JsonWriter json = new(line))
@@ -89,6 +99,7 @@ internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logg
             Write("accessKey", FindKey(request));
             Write("keyName", request.Caller.Key?.Name);
             Write("operation", operation);
+            Write("action", request.Action?.ToString());
             Write("bucket", request.BucketName);
             Write("key", request.Key);
             Write("version", request.Version);
@@ -129,10 +140,10 @@ internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logg
         json.WriteEndArray();
     }
 
-    private bool MayLogRefusal()
+    private static bool MayLogRefusal(FixedWindowRateLimiter limit)
     {
-        _refusals.TryReplenish();
-        using RateLimitLease lease = _refusals.AttemptAcquire();
+        limit.TryReplenish();
+        using RateLimitLease lease = limit.AttemptAcquire();
         return lease.IsAcquired;
     }
 

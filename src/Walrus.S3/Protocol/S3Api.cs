@@ -84,7 +84,7 @@ internal sealed partial class S3Api(
         if (operation.NeedsCatalog)
         {
             await fence.RequireCurrentAsync(request.Aborted);
-            await misplaced.CheckAsync(request);
+            await misplaced.CheckAsync(request, operation);
         }
 
         if (operation.Action is { } action)
@@ -101,8 +101,8 @@ internal sealed partial class S3Api(
     /// </summary>
     private async Task AdmitAsync(S3Request request, S3Operation operation, S3Action action)
     {
+        request.Action = action;
         Authenticator.Claim? claim = authenticator.ReadClaim(request);
-        request.ClaimedKey = claim?.AccessKey;
         bool reads = action == S3Action.GetObject;
         if (request.BucketName is [not '_', ..] || claim?.AccessKey != setup.RootKey.AccessKey)
             request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.AccessKey ?? "", request.BucketName, request.Key, reads));

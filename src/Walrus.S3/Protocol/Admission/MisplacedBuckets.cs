@@ -1,3 +1,4 @@
+using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
@@ -13,22 +14,27 @@ internal sealed class MisplacedBuckets(S3Setup setup, CatalogDatabase catalog)
     private static readonly string[] ObjectListing =
         ["list-type", "delimiter", "marker", "max-keys", "start-after", "fetch-owner", "encoding-type"];
 
-    /// <summary>
-    /// Refuses a request that lists objects without naming a bucket. Also refuses one whose host name is that of an existing bucket,
-    /// followed by a name of the endpoint.
-    /// </summary>
-    public async ValueTask CheckAsync(S3Request request)
+    /// <summary>Refuses a request that lists objects without naming a bucket, or whose host name may name another bucket.</summary>
+    public async ValueTask CheckAsync(S3Request request, S3Operation operation)
     {
         if (!request.IsVirtualHosted && setup.EndpointNames.Count > 0
-            && S3Request.FindBucket(request.HostName, setup.EndpointNames) is { } name && await IsBucketAsync(name))
+            && S3Request.FindBucket(request.HostName, setup.EndpointNames) is { } name && await IsAmbiguousAsync(name, request, operation))
             throw Refuse(request.HostName[(name.Length + 1)..]);
         if (request.BucketName is "" && ObjectListing.Any(request.Query.ContainsKey))
             throw Refuse("DOMAIN");
     }
 
     private static S3Exception Refuse(string domain) => S3Exception.InvalidRequest(
-        $"The request seems to have its bucket in the host name. Use path-style addressing, or start the server with --s3-domain {domain}. "
-        + "If the host name is that of the endpoint, give it in --s3-url.");
+        "The request seems to have its bucket in the host name. If the host name is that of the endpoint, give it in --s3-url. "
+        + $"Otherwise use path-style addressing, or start the server with --s3-domain {domain}.");
+
+    /// <summary>
+    /// An endpoint may be called like its bucket. But such a bucket is not created beside others, because their requests would be refused.
+    /// </summary>
+    private async Task<bool> IsAmbiguousAsync(string inHost, S3Request request, S3Operation operation) => inHost != request.BucketName
+        ? await IsBucketAsync(inHost)
+        : operation.Action == S3Action.CreateBucket && !await IsBucketAsync(inHost)
+            && await catalog.QueryAsync(static db => db.NumberAsync("SELECT id FROM bucket LIMIT 1")) != 0;
 
     private async Task<bool> IsBucketAsync(string name) =>
         Bucket.IsValidName(name) && await catalog.QueryAsync(db => db.FindBucketAsync(name)) is not null;

@@ -94,7 +94,7 @@ internal sealed class FormEndpoint(
     /// <summary>Returns the policy, or null for an anonymous form.</summary>
     private async Task<FormPolicy?> AuthenticateAsync(S3Request request, Dictionary<string, string> fields)
     {
-        string? accessKey = Authenticator.FindAccessKey(fields);
+        string? accessKey = request.ClaimedKey = Authenticator.FindAccessKey(fields);
         request.Found = await catalog.QueryAsync(db => db.LookUpAsync(accessKey ?? "", request.BucketName, request.Key));
         if (accessKey is null)
             return null;

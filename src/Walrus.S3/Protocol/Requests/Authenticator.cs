@@ -150,6 +150,8 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
 
     private ClaimV2 ReadQueryV2(S3Request request, string accessKey)
     {
+        request.ClaimedKey = accessKey;
+
         // Version 2 leaves most of the query unsigned, and management calls pass their arguments in the query.
         if (request.BucketName.StartsWith('_'))
             throw UnsupportedAlgorithm();
@@ -169,6 +171,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         if (header.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) is not [SignatureV4.Algorithm, .. string[] fields])
             throw UnsupportedAlgorithm();
 
+        request.ClaimedKey = Find("Credential")?.Split('/')[0];
         DateTimeOffset time = ParseTime(request.Header("x-amz-date") ?? request.Header("Date"))
             ?? throw S3Exception.AccessDenied("A signed request needs a valid x-amz-date or Date header.");
         if ((Now - time).Duration() > MaxSkew)
@@ -181,13 +184,15 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
             $"The header {RequestBody.PayloadHeader} is missing. Send the body's SHA-256 or {SignatureV4.UnsignedPayload}.");
         return new ClaimV4(Field("Credential"), Field("SignedHeaders"), Field("Signature"), time, payload, HeaderError);
 
-        string Field(string name) =>
-            fields.FirstOrDefault(text => text.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..]
-            ?? throw new S3Exception(400, HeaderError, $"The Authorization header has no {name}.");
+        string? Find(string name) =>
+            fields.FirstOrDefault(text => text.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..];
+
+        string Field(string name) => Find(name) ?? throw new S3Exception(400, HeaderError, $"The Authorization header has no {name}.");
     }
 
     private ClaimV4 ReadQuery(S3Request request)
     {
+        request.ClaimedKey = request.Parameter("X-Amz-Credential")?.Split('/')[0];
         DateTimeOffset time = ParseTime(Field("X-Amz-Date"))
             ?? throw new S3Exception(400, QueryError, "X-Amz-Date must have the form 20260131T235959Z.");
         bool isNumber = int.TryParse(Field("X-Amz-Expires"), NumberStyles.None, CultureInfo.InvariantCulture, out int seconds);

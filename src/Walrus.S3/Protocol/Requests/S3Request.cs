@@ -126,9 +126,12 @@ internal sealed class S3Request
     /// <summary>The access key that the signature names, whether or not it is valid.</summary>
     public string? ClaimedKey { get; set; }
 
+    /// <summary>The permission that the request needs, once its admission has begun.</summary>
+    public S3Action? Action { get; set; }
+
     public Lookup Found { get; set; } = Lookup.Nothing;
 
-    public Bucket Bucket => Found.Bucket ?? throw S3Exception.NoSuchBucket(BucketName);
+    public Bucket Bucket => Found.Bucket ?? throw S3Exception.NoSuchBucket(BucketName, IsVirtualHosted && !IsWebsite);
 
     /// <summary>The tags from the request's header or form.</summary>
     public Tag[]? Tags { get; set; }

@@ -179,10 +179,11 @@ public sealed class ServePlanTests : IDisposable
         string[] files = new TestAuthority().Issue().Install(_site.Root.Path);
         ServeRequest given = _site.Request([], "tls-cert", files[1], "tls-key", files[3]);
 
-        _site.Start(selfSigned);
+        string trusted = _site.Start(selfSigned).Served!.Settings.SelfSigned!.Certificate;
         _site.Start(given);
         Assert.Equal(files[1], _site.Plan(_site.Request([])).Tls!.Certificate);
         Assert.Equal(_site.Folder.CertificateFile, _site.Start(selfSigned).Tls!.Certificate);
+        Assert.Equal(trusted, File.ReadAllText(_site.Folder.AuthorityFile));
         _site.AssertRefuses(given with { SelfSigned = "s3.example.com" }, "give only one");
     }
 }

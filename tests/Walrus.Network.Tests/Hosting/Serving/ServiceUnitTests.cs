@@ -28,7 +28,7 @@ public sealed class ServiceUnitTests : IDisposable
     [Fact]
     public void The_sandbox_names_no_disk_and_leaves_the_folders_of_the_server_writable()
     {
-        string[] lines = Format(_site.Request(_site.Disks("a"), "s3-request-log", "/srv/logs/requests.log"));
+        string[] lines = Format(_site.Request(_site.Disks("a"), "s3-request-log", "/run/user/1000/requests.log"));
 
         Assert.DoesNotContain(lines, static line => line.Split('=')[0] is "ReadWritePaths" or "StateDirectory" or "ProtectHome");
         Assert.Subset(lines.ToHashSet(), new HashSet<string> { "ProtectSystem=full", "ExecReload=kill -HUP $MAINPID" });

@@ -69,6 +69,31 @@ public sealed class ServedServerTests : IAsyncDisposable
             Assert.True(answer.Status == HttpStatusCode.BadRequest && answer.Text.Contains(option, StringComparison.Ordinal), answer.Text);
     }
 
+    [Theory, InlineData("*.example.com"), InlineData("example.com,*.example.com")]
+    public async Task Under_a_wildcard_no_request_reaches_another_bucket(string names)
+    {
+        await _site.RestartAsync(selfSigned: names);
+        await RequireAsync("PUT", "https://backups.example.com/backups");
+        await RequireAsync("PUT", "https://backups.example.com/backups/dump", "rows");
+        await RequireAsync("PUT", "https://files.example.com/photos");
+
+        (_, string deletion) = await _site.SendAsync(_site.Sign("DELETE", "https://photos.example.com/backups/dump"));
+        (_, string creation) = await _site.SendAsync(_site.Sign("PUT", "https://files.example.com/files"));
+
+        Assert.Contains("--s3-domain example.com", deletion, StringComparison.Ordinal);
+        Assert.Contains("--s3-url", creation, StringComparison.Ordinal);
+        Assert.Equal("rows", await RequireAsync("GET", "https://files.example.com/backups/dump"));
+    }
+
+    [Fact]
+    public async Task An_endpoint_that_is_taken_for_a_bucket_is_refused_with_the_option()
+    {
+        _site.Options["s3-domain"] = "example.com";
+        await _site.RestartAsync();
+
+        Assert.Contains("--s3-url", (await _site.SendAsync(_site.Sign("PUT", $"http://{Name}/photos"))).Text, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(null, HttpStatusCode.Forbidden)]
     [InlineData("true", HttpStatusCode.OK)]
@@ -133,12 +158,30 @@ public sealed class ServedServerTests : IAsyncDisposable
         JsonElement[] lines = [.. File.ReadLines(log).Select(static line => JsonElement.Parse(line))];
         JsonElement deletion = Assert.Single(lines, static line => line.TryGetProperty("deletions", out _));
         Assert.Equal("cleaner", deletion.GetProperty("keyName").GetString());
+        Assert.Contains(lines, static line => line.TryGetProperty("action", out JsonElement action) && action.ValueEquals("CreateBucket"));
         Assert.Equal("a", deletion.GetProperty("deletions")[0].GetProperty("key").GetString());
         Assert.Equal(50, lines.Count(static line => line.TryGetProperty("key", out JsonElement key) && key.GetString() == Awkward));
         string[] refusals = [.. warnings.Where(line => line.Contains($"{reader.AccessKey} may only read", StringComparison.Ordinal))];
         Assert.InRange(refusals.Length, 1, 20);
         Assert.DoesNotContain('\u001b', refusals[0]);
         Assert.DoesNotContain(cleaner.SecretKey!, string.Concat([await File.ReadAllTextAsync(log), .. warnings]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_log_names_the_key_of_an_expired_link_but_no_secret_that_was_sent_as_a_key()
+    {
+        const string Secret = "correct-horse";
+        string log = _site.Options["s3-request-log"] = _site.PathOf("requests.log");
+        await _site.RestartAsync();
+        S3KeyBody key = await CreateKeyAsync("{}");
+
+        await _site.SendAsync(new HttpRequestMessage(HttpMethod.Get, $"{Plain}/a/b?AWSAccessKeyId={key.AccessKey}&Signature=c&Expires=1"));
+        await _site.SendAsync(_site.Sign("GET", $"{Plain}/photos", key: key with { AccessKey = Secret }));
+        IReadOnlyCollection<string> warnings = _site.Server.Log;
+        await _site.StopAsync();
+
+        Assert.Contains(warnings, line => line.Contains($"{key.AccessKey}. Request has expired", StringComparison.Ordinal));
+        Assert.DoesNotContain(Secret, string.Concat([await File.ReadAllTextAsync(log), .. warnings]), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -51,7 +51,7 @@ internal sealed class ServedSite : IAsyncDisposable
     public void AddDisks(int count)
     {
         for (; count > 0; count--)
-            Disks.Add($"disk-{Disks.All.Count() + 1}");
+            Disks.Add($"disk-{Disks.All.Count + 1}");
     }
 
     public async Task RestartAsync(string? selfSigned = null, Dictionary<string, string>? variables = null, params string[] forget)
