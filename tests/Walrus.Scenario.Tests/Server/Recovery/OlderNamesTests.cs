@@ -1,8 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.S3.Maintenance.Snapshots;
-using Microsoft.Extensions.DependencyInjection;
-using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests.Recovery;
