@@ -34,7 +34,7 @@ internal sealed class MisplacedBuckets(S3Setup setup, CatalogDatabase catalog)
     private async Task<bool> IsAmbiguousAsync(string inHost, S3Request request, S3Operation operation) => inHost != request.BucketName
         ? await IsBucketAsync(inHost)
         : operation.Action == S3Action.CreateBucket && !await IsBucketAsync(inHost)
-            && await catalog.QueryAsync(static db => db.NumberAsync("SELECT id FROM bucket LIMIT 1")) != 0;
+            && await catalog.QueryAsync(static db => db.ListBucketsAsync()) is not [];
 
     private async Task<bool> IsBucketAsync(string name) =>
         Bucket.IsValidName(name) && await catalog.QueryAsync(db => db.FindBucketAsync(name)) is not null;

@@ -70,8 +70,8 @@ public sealed class RewindCommandTests(Networks networks)
     [InlineData("rewind photos --to 2027-02-30", "an age such as 2h")]
     [InlineData("rewind photos --to 0001-01-01", "an age such as 2h")]
     [InlineData("rewind photos --to 2", "an age such as 2h")]
-    [InlineData("bucket set photos --undo 7", "such as 7d, or off")]
-    [InlineData("bucket create photos --undo 0s", "such as 7d, or off")]
+    [InlineData("bucket set photos --undo 7", "such as 7d or 1mo, or off")]
+    [InlineData("bucket create photos --undo 0s", "such as 7d or 1mo, or off")]
     [InlineData("bucket set photos --undo 7d --versioning suspended", "needs versioning")]
     public async Task Invalid_arguments_are_explained(string line, string words)
     {

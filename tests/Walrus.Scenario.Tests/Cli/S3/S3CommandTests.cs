@@ -65,7 +65,7 @@ public sealed class S3CommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("s3 key", "create, list, delete")]
+    [InlineData("s3 key", "create, set, list, delete")]
     [InlineData("s3 key create --user --read-only", "--user")]
     [InlineData("s3 env --shell cmd", "sh or powershell")]
     [InlineData("s3 status --data a --url http://a", "only one of")]

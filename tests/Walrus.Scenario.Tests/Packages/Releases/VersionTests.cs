@@ -5,7 +5,10 @@ namespace Walrus.Packages.Tests;
 public sealed class VersionTests
 {
     private static readonly string[] Files =
-        ["CHANGELOG.md", "aspire-manifest.json", "deploy/helm/walrus/Chart.yaml", "deploy/kubernetes/kustomization.yaml"];
+    [
+        "CHANGELOG.md", "aspire-manifest.json", "deploy/compose.yaml", "deploy/helm/walrus/Chart.yaml",
+        "deploy/kubernetes/kustomization.yaml",
+    ];
 
     [Fact]
     public void The_changelog_chart_and_manifests_match_the_build_version()

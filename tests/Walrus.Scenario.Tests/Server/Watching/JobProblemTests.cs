@@ -51,7 +51,7 @@ public sealed class JobProblemTests
         JobRunner job = network.Services(0).GetRequiredService<JobRegistry>().RunnerOf<TranscriptKeeper>();
         await network.Client.StoreAsync(new byte[100], epochs: 5);
         await network.Clock.AdvanceEpochsAsync(1);
-        DirectoryInfo obstacle = Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(await FindAsync(1))!, "epoch-2.json.part"));
+        DirectoryInfo obstacle = Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(await FindAsync(1))!, "epoch-2.json.new"));
 
         await network.Clock.AdvanceEpochsAsync(1);
         await job.SettleAsync(CancellationToken.None);

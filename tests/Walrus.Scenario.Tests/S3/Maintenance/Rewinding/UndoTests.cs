@@ -150,7 +150,7 @@ public sealed class UndoTests(Networks networks)
         async Task<TimeSpan> DeclareAsync(string period)
         {
             DeclaredBucket declared = DeclaredBucket.TryParseList($"{bucket.Name}+undo={period}")![0];
-            await network.Services(0).GetRequiredService<DeclaredBuckets>().ApplyAsync(declared, default);
+            await ActivatorUtilities.CreateInstance<DeclaredBuckets>(network.Services(0)).ApplyAsync(declared, default);
             return TimeSpan.FromSeconds((await bucket.DescribeAsync()).Undo!.Seconds);
         }
     }
