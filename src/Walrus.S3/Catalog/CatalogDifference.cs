@@ -64,7 +64,7 @@ internal sealed record CatalogDifference(long NewerObjects, long NewerLocked, lo
 
     private static string[] ListIds(IEnumerable<Key> keys) => [.. keys.Select(static key => key.Id).Order(StringComparer.Ordinal)];
 
-    /// <param name="Sealed">The encrypted secret and rights, which are encrypted anew whenever the key changes.</param>
+    /// <param name="Sealed">The encrypted secret and rights, which are encrypted again whenever the key changes.</param>
     private readonly record struct Key(string Id, string Sealed)
     {
         public static Key Of(object? name, object? secret) =>

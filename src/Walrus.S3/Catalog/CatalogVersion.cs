@@ -7,7 +7,7 @@ namespace Walrus.S3.Catalog;
 /// later version. Loading a snapshot skips many ids, so it gives a later version too.
 /// </summary>
 /// <param name="Snapshot">The number of the last snapshot attempt.</param>
-/// <param name="IsSettled">Whether that attempt has ended. Only then are the changes numbered anew.</param>
+/// <param name="IsSettled">Whether that attempt has ended. The numbering of changes restarts only after that.</param>
 internal sealed record CatalogVersion(long LastId, long Snapshot, bool IsSettled, long LastChange)
 {
     public static CatalogVersion Of(SnapshotState state) => new(state.LastId, state.Number, state.Token is null, state.LastChange);
