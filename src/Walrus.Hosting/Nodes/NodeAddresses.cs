@@ -40,7 +40,10 @@ internal sealed class NodeAddresses(
     {
         HostedNode[] outdated = await FindOutdatedAsync(cancellationToken);
         HostedNode[] now = replica.IsRefilled ? [] : outdated;
-        await Task.WhenAll(now.Select(hosted => RegisterAsync(hosted, cancellationToken)));
+
+        // The ledger may be unreachable for a moment, such as while its orderer moves in a rolling restart. StepAsync then keeps trying.
+        bool[] isRecorded = await Task.WhenAll(now.Select(hosted => TryRegisterAsync(hosted, cancellationToken)));
+        now = [.. now.Where((_, index) => isRecorded[index])];
         _later.SetResult([.. nodes.Except(now)]);
 
         // Wait briefly for StepAsync to update the remaining addresses. It is already running in the background.

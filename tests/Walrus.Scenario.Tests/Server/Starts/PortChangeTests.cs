@@ -1,7 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Contracts.Ledger;
+using Walrus.Grains.Ledger;
+using Walrus.Server.Tests.Disks;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests;
@@ -33,5 +37,35 @@ public sealed class PortChangeTests
         await client.StoreAsync(new byte[600], epochs: 5);
         Assert.False(other.Pending());
         await moved.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_node_on_a_new_port_starts_while_the_ledger_is_unreachable_and_updates_it_later()
+    {
+        using TemporaryFolder data = new();
+        ServerPorts before = ServerPorts.Find(), after = ServerPorts.Find();
+        await (await HostedServer.StartAsync(before, data.Path, "--nodes", "1", "--shards", "10")).StopAsync();
+        TaskCompletionSource isBack = new();
+
+        await using HostedServer moved = await HostedServer.StartAsync(
+            ServerProcessHandle.Arguments(after, data.Path), environment: null,
+            services => services.AddSingleton<ILedgerOrderer>(
+                provider => new AbsentOrderer(ActivatorUtilities.CreateInstance<ClusterOrderer>(provider), isBack.Task)));
+
+        await moved.Gateway.WaitForAsync("the outdated address shows", static status => status.Has("node_address_outdated"));
+        isBack.SetResult();
+        await moved.Gateway.WaitForAsync("the address is recorded", static status => !status.Has("node_address_outdated"));
+        Assert.Equal(after.NodeBase, Assert.Single((await new LedgerClient(moved.Gateway).GetInfoAsync()).Members).Url.Port);
+    }
+
+    /// <summary>Fails every submission at once, as the submitter does after it has waited in vain.</summary>
+    private sealed class AbsentOrderer(ILedgerOrderer inner, Task isBack) : ILedgerOrderer
+    {
+        public Task StartAsync(CancellationToken cancellation) => inner.StartAsync(cancellation);
+
+        public Task<SubmissionReply> SubmitAsync(LedgerSubmission submission) =>
+            isBack.IsCompleted ? inner.SubmitAsync(submission) : throw new LedgerHaltedException("The orderer is away.");
+
+        public Task<long> AdvanceClockAsync(TimeSpan by) => inner.AdvanceClockAsync(by);
     }
 }
