@@ -1,3 +1,4 @@
+using Orleans.Runtime.GrainDirectory;
 using Walrus.Grains.Ledger;
 using Walrus.Storage.Journals;
 
@@ -28,6 +29,18 @@ public static class LostActor
     {
         if (replica.Following.Trouble is not null)
             grain.DeactivateOnIdle();
+    }
+
+    /// <summary>
+    /// Makes the next call look the actor up in the directory. Orleans activates an actor on the silo that the caller's cache names, so an
+    /// actor that has left a process would otherwise return to it with every call.
+    /// </summary>
+    internal static T ForgetAddress<T>(this T grain, IGrainDirectoryCache? cache) where T : IAddressable
+    {
+        if (grain is GrainReference reference)
+            cache?.Remove(reference.GrainId);
+
+        return grain;
     }
 
     /// <summary>Retries a call for up to 30 seconds until it gets a response. Use it only for idempotent calls.</summary>

@@ -1,7 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Runtime.GrainDirectory;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Placement;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Snapshots;
@@ -11,7 +13,7 @@ namespace Walrus.S3.Maintenance;
 /// <summary>Starts renewals when blobs are due. It has its own loop and grain, so no other task can delay renewals.</summary>
 internal sealed class RenewalDriver(
     IServiceProvider services, BlobAccount account, LockTerms terms, RenewalService renewals, RescueRenewals rescue,
-    BlobExpiryOutlook outlook, IGrainFactory grains) : IJob
+    BlobExpiryOutlook outlook, IGrainFactory grains, IGrainDirectoryCache? addresses = null) : IJob
 {
     public JobOptions Options { get; } =
         new("s3_renewals") { RunsAfterClockStep = true, MaxBackoffPeriods = 1, IsReportedElsewhere = true };
@@ -70,7 +72,7 @@ internal sealed class RenewalDriver(
 
     private async Task<string?> RenewAsync(CancellationToken cancellationToken)
     {
-        IRenewalGrain grain = grains.GetGrain<IRenewalGrain>(account.Address.ToString());
+        IRenewalGrain grain = grains.GetGrain<IRenewalGrain>(account.Address.ToString()).ForgetAddress(addresses);
         try
         {
             return await grain.RenewAsync().WaitAsync(cancellationToken);

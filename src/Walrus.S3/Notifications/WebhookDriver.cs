@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orleans.Runtime.GrainDirectory;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 
@@ -14,8 +16,8 @@ namespace Walrus.S3.Notifications;
 /// events undelivered.
 /// </summary>
 internal sealed partial class WebhookDriver(
-    CatalogDatabase catalog, WebhookClient client, IGrainFactory grains, NetworkClock clock, ILogger<WebhookDriver> logger)
-    : IWakingJob, IHostedService
+    CatalogDatabase catalog, WebhookClient client, IGrainFactory grains, NetworkClock clock, ILogger<WebhookDriver> logger,
+    IGrainDirectoryCache? addresses = null) : IWakingJob, IHostedService
 {
     private static readonly Problem Stalled = new("s3_delivery_stalled") { Grace = TimeSpan.FromMinutes(1) };
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
@@ -74,7 +76,8 @@ internal sealed partial class WebhookDriver(
     {
         try
         {
-            TimeSpan? pause = await grains.GetGrain<IWebhookGrain>(target).DeliverAsync().WaitAsync(cancellationToken);
+            IWebhookGrain grain = grains.GetGrain<IWebhookGrain>(target).ForgetAddress(addresses);
+            TimeSpan? pause = await grain.DeliverAsync().WaitAsync(cancellationToken);
             _failures.TryRemove(target, out _);
             return pause;
         }
