@@ -132,8 +132,8 @@ public sealed class S3ServerTests : IDisposable
     private async Task ManageKeysAsync()
     {
         string id =
-            (await RunAsync("key create --user zoë --bucket notes --read-only --json")).Json().GetProperty("accessKey").GetString()!;
-        Assert.Matches($"{id} +zoë +reads notes ", (await RunAsync("key list")).Out);
+            (await RunAsync("key create --user zoë --bucket photos --read-only --json")).Json().GetProperty("accessKey").GetString()!;
+        Assert.Matches($"{id} +zoë +reads photos ", (await RunAsync("key list")).Out);
         (await RunAsync($"key delete {id}")).AssertDone();
         (await RunAsync($"key delete {id}")).AssertFails(1, "NoSuchEntity: ", id);
         Assert.False(Assert.Single((await RunAsync("key list --json")).Json().EnumerateArray()).TryGetProperty("secretKey", out _));

@@ -48,6 +48,11 @@ internal sealed class PageShell(IReadOnlyDictionary<string, string> places, IRea
         {
             await shell.WaitForExitAsync(limit.Token);
         }
+        catch (OperationCanceledException)
+        {
+            lock (said)
+                Assert.Fail($"The commands did not end within {Limit}:\n{said}");
+        }
         finally
         {
             if (!shell.HasExited)
