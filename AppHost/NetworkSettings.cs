@@ -114,8 +114,8 @@ internal sealed record NetworkSettings : ClusterSettings
 
     private static string? EncodingOf(IConfigurationSection section) => section["S3Encoding"] switch
     {
-        (null or "compact" or "full") and var valid => valid,
-        var other => throw Invalid("S3Encoding", other, "compact or full"),
+        (null or "full" or "balanced" or "compact") and var valid => valid,
+        var other => throw Invalid("S3Encoding", other, "full, balanced or compact"),
     };
 
     private static TimeSpan? EpochOf(IConfigurationSection section)

@@ -86,7 +86,7 @@ public sealed partial class LedgerMachine
 
     /// <summary>Returns a round's <see cref="ChallengedBlobs"/> by encoding, or null if the round has not been opened.</summary>
     internal SampledBlobs? SampleOf(int round) => Challenge.FindRound(round)?.Opening is { } opening
-        ? SampledBlobs.Split(ChallengedBlobs(round)!, blob => opening.GoneCompact.Contains(blob) || IsCompact(blob))
+        ? SampledBlobs.Split(ChallengedBlobs(round)!, blob => opening.GoneWithColumns.Contains(blob) || HasColumns(blob))
         : null;
 
     /// <summary>

@@ -62,8 +62,8 @@ public sealed partial class WalrusClient
         IEnumerable<QuiltFile> files, StoreOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(files);
-        if (options?.Encoding == EncodingType.Compact)
-            throw new ArgumentException("A quilt cannot use the compact encoding.", nameof(options));
+        if (options?.Encoding.HasColumns() == true)
+            throw new ArgumentException($"A quilt cannot use the {options.Encoding.ToName()} encoding.", nameof(options));
         Quilt? quilt = null;
         WalrusBlob blob = await StoreAsync(
             async (buffers, encoding) => quilt = await PackAsync(files, buffers, encoding, cancellationToken).ConfigureAwait(false),
@@ -193,7 +193,7 @@ public sealed partial class WalrusClient
         {
             { IdempotencyKey: { } key } when key.Length is 0 or > 255 || key.AsSpan().ContainsAnyExceptInRange('!', '~') =>
                 "An IdempotencyKey has 1 to 255 visible ASCII characters.",
-            { Encoding: not (EncodingType.RS2 or EncodingType.Compact) } => "The Encoding must be RS2 or Compact.",
+            _ when !Enum.IsDefined(options.Encoding) => "The Encoding must be RS2, Balanced or Compact.",
             { Epochs: not null, ExpiresOn: not null } => "Set only one of Epochs and ExpiresOn.",
             { Name.Length: > FileHeaders.MaxLength } => $"A Name has at most {FileHeaders.MaxLength} characters.",
             { ContentType: { Length: > 0 } type } when !FileHeaders.IsContentType(type) =>

@@ -96,8 +96,8 @@ public sealed record StoreOptions
     public bool Permanent { get; init; }
 
     /// <summary>
-    /// The blob's encoding, on which its id depends. <see cref="EncodingType.Compact"/> takes a third of the space of the default, but
-    /// survives fewer lost nodes, and can be stored only while every node is up. Quilts cannot be compact.
+    /// The blob's encoding, on which its id depends. <see cref="EncodingType.Balanced"/> takes less than half of the space of the default,
+    /// and <see cref="EncodingType.Compact"/> a third. They survive fewer lost nodes, and need more nodes for a store. Quilts use neither.
     /// </summary>
     public EncodingType Encoding { get; init; } = EncodingType.RS2;
 

@@ -152,11 +152,11 @@ public sealed class WalrusCollectionClient
         return Publication.PlanAsync(_parts, files, options, hashing, warn, cancellationToken);
     }
 
-    /// <summary>Returns the first of these blobs that is compact, or null if there is none.</summary>
-    internal async Task<BlobId?> FindCompactAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
+    /// <summary>Returns the first of these blobs that is not full, or null if there is none.</summary>
+    internal async Task<HoldingBody?> FindColumnBlobAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
     {
         HoldingsBody holdings = await _holdings.GetAsync(blobs, cancellationToken).ConfigureAwait(false);
-        return Array.Find(holdings.Blobs, static blob => blob.GetEncoding() == EncodingType.Compact)?.BlobId;
+        return Array.Find(holdings.Blobs, static blob => blob.GetEncoding() != EncodingType.RS2);
     }
 
     internal async Task<Epoch> GetEpochAfterAsync(TimeSpan duration, CancellationToken cancellationToken) =>
@@ -213,8 +213,7 @@ public sealed record PublishOptions
 
     /// <summary>
     /// The encoding of the blobs that hold the files. The encoding affects the collection's id. The default is the previous version's
-    /// encoding, or <see cref="EncodingType.RS2"/> if there is no previous version. <see cref="EncodingType.Compact"/> takes a third of the
-    /// space, but survives fewer lost nodes, and can be published only while every node is up.
+    /// encoding, or <see cref="EncodingType.RS2"/> if there is no previous version. <see cref="StoreOptions.Encoding"/> compares them.
     /// </summary>
     public EncodingType? Encoding { get; init; }
 

@@ -84,6 +84,13 @@ public sealed class WalrusTestBuckets
         CancellationToken cancellationToken = default) =>
         DeclareAsync(name, publicReads, versioning, corsOrigins, BucketEncoding.Compact, cancellationToken);
 
+    /// <summary>Creates a bucket that stores balanced blobs. An existing bucket is converted as the network's clock advances.</summary>
+    /// <inheritdoc cref="CreateBucketAsync"/>
+    public Task CreateBalancedBucketAsync(
+        string name, bool publicReads = false, bool versioning = false, IEnumerable<string>? corsOrigins = null,
+        CancellationToken cancellationToken = default) =>
+        DeclareAsync(name, publicReads, versioning, corsOrigins, BucketEncoding.Balanced, cancellationToken);
+
     /// <summary>
     /// Makes a bucket keep overwritten and deleted objects for a period, as <c>walrus s3 bucket set --undo</c> does. Until then, only the
     /// root key can destroy them.

@@ -1,9 +1,10 @@
-// node scripts/compact-vectors.js: prints tests/vectors/compact.json. It follows docs/spec/compact.md and shares no code with the encoder.
-// It multiplies by the code's generator matrix, whereas the encoder uses fast transforms.
+// node scripts/compact-vectors.js [balanced]: prints tests/vectors/compact.json or balanced.json. It follows docs/spec/compact.md and
+// shares no code with the encoder. It multiplies by the code's generator matrix, whereas the encoder uses fast transforms.
 import { createHash } from 'node:crypto';
 import { blake2b } from '@noble/hashes/blake2.js';
 
-const COMPACT = 64;
+const IS_BALANCED = process.argv[2] === 'balanced';
+const TYPE = IS_BALANCED ? 65 : 64;
 const MAX_SYMBOL_SIZE = 1022;
 const PICKS = 12;
 const ORDER = 65_535;
@@ -36,7 +37,8 @@ function buildField() {
 const { log, exp } = buildField();
 
 function measure(shards, size) {
-  const sources = shards - Math.floor((shards - 1) / 3);
+  const faulty = Math.floor((shards - 1) / 3);
+  const sources = IS_BALANCED ? Math.max(Math.floor((31 * shards) / 64), shards - 2 * faulty) : shards - faulty;
   const rows = Math.ceil(Math.max(size, 1) / (sources * MAX_SYMBOL_SIZE));
   const symbolSize = 2 * Math.ceil(Math.max(size, 1) / (2 * rows * sources));
   const encodedSize = shards * rows * symbolSize + Math.min(shards, 16) * 32 * (shards + rows + 1);
@@ -56,12 +58,15 @@ function addMultiple(sum, symbol, factorLog) {
 }
 
 function extend(symbols, shards) {
-  const bits = Math.ceil(Math.log2(shards - symbols.length));
-  const parity = times(shards - symbols.length, (recovery) => {
+  const recoveries = shards - symbols.length;
+  const [sourceBits, recoveryBits] = [symbols.length, recoveries].map((count) => Math.ceil(Math.log2(count)));
+  const isHighRate = sourceBits > recoveryBits || (sourceBits === recoveryBits && symbols.length <= recoveries);
+  const bits = isHighRate ? recoveryBits : sourceBits;
+  const parity = times(recoveries, (recovery) => {
     const sum = Buffer.alloc(symbols[0].length);
     for (const [source, symbol] of symbols.entries()) {
-      const position = 2 ** bits + source;
-      addMultiple(sum, symbol, log[position >> bits] - log[position ^ recovery] + ORDER);
+      const [position, other] = isHighRate ? [2 ** bits + source, recovery] : [2 ** bits + recovery, source];
+      addMultiple(sum, symbol, log[position >> bits] - log[position ^ other] + ORDER);
     }
     return sum;
   });
@@ -101,8 +106,8 @@ function encode(shards, size) {
   const columnRoots = times(shards, (column) => rootOf(leaves.map((row) => row[column])));
   const rowHashes = leaves.map((row) => hash([0], ...row.slice(0, sources)));
   return {
-    id: hash([COMPACT], littleEndian(size, 8), rootOf([...columnRoots, ...rowHashes])),
-    metadata: join([0, COMPACT], littleEndian(size, 8), uleb(shards), ...columnRoots, uleb(rows), ...rowHashes),
+    id: hash([TYPE], littleEndian(size, 8), rootOf([...columnRoots, ...rowHashes])),
+    metadata: join([0, TYPE], littleEndian(size, 8), uleb(shards), ...columnRoots, uleb(rows), ...rowHashes),
     columns: times(shards, (column) => matrix.map((row) => row[column])),
   };
 }
@@ -156,18 +161,36 @@ function describeChallenge(shards, sizes, shard) {
 const forSizes = (describe, sizesByShards) =>
   Object.entries(sizesByShards).flatMap(([shards, sizes]) => sizes.map((size) => describe(Number(shards), size)));
 
+const compactSizes = {
+  4: [0, 7, 393_204],
+  7: [333, 46_000],
+  10: [0, 1, 14, 15, 7154, 7155, 57_232, 57_233, 500_000],
+  12: [20_000],
+  100: [150_000],
+  301: [0, 100_000, 205_422, 205_423, 1_000_000],
+  1000: [1, 700_000],
+};
+
+// These cover both rates of the code, the lower limit of k, and both sides of a row's end.
+const balancedSizes = {
+  4: [0, 7, 393_204],
+  5: [9000],
+  6: [9000],
+  7: [333, 46_000],
+  9: [20_000],
+  10: [0, 1, 8, 9, 4088, 4089, 32_704, 32_705, 500_000],
+  12: [20_000],
+  66: [100_000],
+  100: [150_000],
+  301: [0, 100_000, 148_190, 148_191, 1_000_000],
+  1000: [1, 700_000],
+};
+
+const name = IS_BALANCED ? 'Balanced' : 'Compact';
 const vectors = {
-  description: 'Compact blobs (docs/spec/compact.md), as printed by clients/typescript/scripts/compact-vectors.js.',
+  description: `${name} blobs (docs/spec/compact.md), as printed by clients/typescript/scripts/compact-vectors.js.`,
   sizes: forSizes(describeSizes, { 10: [1_834_952], 301: [8_388_608, 1_330_405_734], 1000: [8_388_608, 14_599_533_452] }),
-  blobs: forSizes(describeBlob, {
-    4: [0, 7, 393_204],
-    7: [333, 46_000],
-    10: [0, 1, 14, 15, 7154, 7155, 57_232, 57_233, 500_000],
-    12: [20_000],
-    100: [150_000],
-    301: [0, 100_000, 205_422, 205_423, 1_000_000],
-    1000: [1, 700_000],
-  }),
+  blobs: forSizes(describeBlob, IS_BALANCED ? balancedSizes : compactSizes),
   challenges: [describeChallenge(10, [1, 7155, 57_233], 3), describeChallenge(301, [0, 100_000], 300)],
 };
 process.stdout.write(`${JSON.stringify(vectors, null, 1)}\n`);

@@ -86,7 +86,7 @@ export class Network {
     return computeBlobId(bytes, await this.getShards(signal), this.options.wasmUrl);
   }
 
-  /** Returns the blob with its verified metadata, or undefined if the gateway provides no compact metadata for it. */
+  /** Returns the blob with its verified metadata, or undefined if the gateway has no metadata with columns for it. */
   async findCompactBlob(blobId: string, signal: AbortSignal | undefined): Promise<CompactBlob | undefined> {
     const { CompactBlob } = await import('./blobs/compact.js');
     return CompactBlob.find(this.gateway, blobId, await this.getShards(signal), signal);

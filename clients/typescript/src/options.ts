@@ -53,8 +53,8 @@ export interface LifetimeOptions {
   readonly expiresOn?: Date | undefined;
 }
 
-/** `compact` takes a third of the space of `full`. However, a compact blob survives fewer lost nodes, and storing it needs every node. */
-export type BlobEncoding = 'full' | 'compact';
+/** `balanced` takes half of the space of `full`, and `compact` a third. They survive fewer lost nodes, and need more nodes for a store. */
+export type BlobEncoding = 'full' | 'balanced' | 'compact';
 
 /** Notes that let an interrupted upload resume. A `Map` fits, and `openJournal` of the `/node` entry keeps them in a file. */
 export interface Journal {

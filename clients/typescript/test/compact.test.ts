@@ -43,14 +43,16 @@ function add(gateway: MemoryGateway, bytes: Bytes, hashes = hashesOf(bytes, gate
   return blobId;
 }
 
-test('the geometry of compact blobs matches the vectors', () => {
-  type Case = { n_shards: number; size: number; rows: number; symbol_size: number };
-  const { sizes, blobs } = readVectors<{ sizes: Case[]; blobs: Case[] }>('compact.json');
-  for (const vector of [...sizes, ...blobs]) {
-    const { rows, symbolSize } = compactGeometry(vector.size, vector.n_shards);
-    assert.deepEqual([rows, symbolSize], [vector.rows, vector.symbol_size]);
-  }
-});
+for (const encoding of ['compact', 'balanced']) {
+  test(`the geometry of ${encoding} blobs matches the vectors`, () => {
+    type Case = { n_shards: number; size: number; rows: number; symbol_size: number };
+    const { sizes, blobs } = readVectors<{ sizes: Case[]; blobs: Case[] }>(`${encoding}.json`);
+    for (const vector of [...sizes, ...blobs]) {
+      const { rows, symbolSize } = compactGeometry(vector.size, vector.n_shards, encoding === 'balanced');
+      assert.deepEqual([rows, symbolSize], [vector.rows, vector.symbol_size]);
+    }
+  });
+}
 
 test('metadata with the right row hashes and the roots of other columns does not match the content', () => {
   const [gateway, bytes] = [new MemoryGateway(), random.bytes(30_000)];

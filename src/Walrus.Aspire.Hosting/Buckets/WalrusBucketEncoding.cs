@@ -8,4 +8,7 @@ public enum WalrusBucketEncoding
 
     /// <summary>Stores about 1.5 bytes for each byte, and survives the loss of three nodes in ten.</summary>
     Compact,
+
+    /// <summary>Stores about 2.1 bytes for each byte, and survives the loss of five nodes in ten.</summary>
+    Balanced,
 }

@@ -84,7 +84,7 @@ public static partial class WalrusBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         if (!Enum.IsDefined(encoding))
-            throw new ArgumentOutOfRangeException(nameof(encoding), encoding, "Expected Full or Compact.");
+            throw new ArgumentOutOfRangeException(nameof(encoding), encoding, "Expected Full, Balanced or Compact.");
 
         WalrusBucketResource bucket = builder.Resource;
         WalrusBucketResource? conflict = bucket.Parent.Buckets.Find(
@@ -164,7 +164,7 @@ public static partial class WalrusBuilderExtensions
             foreach (EndpointReference page in bucket.SelectMany(static resource => resource.Pages).Where(_ => !isPublished))
                 text.Append($"+cors={page.Scheme}://{FindOtherHost(page)}:{page.Property(EndpointProperty.Port)}");
             if (bucket.FirstOrDefault(static resource => resource.Encoding is not null)?.Encoding is { } encoding)
-                text.AppendLiteral(encoding == WalrusBucketEncoding.Compact ? "+encoding=compact" : "+encoding=full");
+                text.AppendLiteral($"+encoding={encoding.ToString().ToLowerInvariant()}");
             if (bucket.Max(static resource => resource.Undo) is { } undo)
                 text.AppendLiteral($"+undo={(long)undo.TotalSeconds}s");
         }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Walrus.Cli.Options;
-using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Cli.Blobs;
@@ -9,13 +8,13 @@ namespace Walrus.Cli.Blobs;
 internal static class EncodingOption
 {
     public static Option<string> Create() =>
-        Create("The blob's encoding; full by default. A compact blob takes a third of the space, but storing it needs every node.");
+        Create("The blob's encoding; full by default. Balanced takes half of the space, and compact a third. They need more nodes.");
 
     public static Option<string> Create(string description) => new Option<string>("--encoding")
     {
         Description = description,
-        HelpName = "full|compact",
-    }.Accept(static text => EncodingNames.Find(text) is not null, "full or compact");
+        HelpName = "full|balanced|compact",
+    }.Accept(static text => EncodingNames.Find(text) is not null, "full, balanced or compact");
 
     public static EncodingType Read(ParseResult parsed, Option<string> option) => Find(parsed, option) ?? EncodingType.RS2;
 

@@ -17,7 +17,7 @@ internal static class NetworkBlobId
     /// <summary>Computes every id under which the file may be stored. The id of the full blob comes first.</summary>
     /// <exception cref="CommandFailedException">The file cannot be read, or is too large for a blob of this network.</exception>
     public static BlobId[] ComputeAll(string path, LedgerInfo network, CommandConsole console, CancellationToken cancellationToken) =>
-        Compute(path, [EncodingType.RS2, EncodingType.Compact], network, console, cancellationToken);
+        Compute(path, [EncodingType.RS2, EncodingType.Compact, EncodingType.Balanced], network, console, cancellationToken);
 
     private static BlobId[] Compute(
         string path, EncodingType[] encodings, LedgerInfo network, CommandConsole console, CancellationToken cancellationToken)

@@ -58,12 +58,12 @@ internal sealed class BlobChoice
         return new ChosenBlobs(distinct, new RootContents([.. distinct.Select(static blob => blob.Id)], IsCollection: false));
     }
 
-    /// <summary>Refuses compact blobs, because deployed light clients assume the full encoding.</summary>
+    /// <summary>Refuses compact and balanced blobs, because deployed light clients assume the full encoding.</summary>
     private static async Task RequireFullAsync(EvmSession session, WalrusClient walrus, IEnumerable<BlobId> blobs)
     {
-        if (await walrus.Collections.FindCompactAsync(blobs, session.Cancellation) is { } compact)
+        if (await walrus.Collections.FindColumnBlobAsync(blobs, session.Cancellation) is { } found)
             throw new CommandFailedException(
-                $"The blob {compact} is compact, and contracts support only full blobs.",
+                $"The blob {found.BlobId} is {found.GetEncoding().ToName()}, and contracts support only full blobs.",
                 "Nothing was spent. Store or publish it again with --encoding full.");
     }
 

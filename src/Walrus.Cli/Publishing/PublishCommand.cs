@@ -50,7 +50,8 @@ internal sealed class PublishCommand(CommandConsole console)
     };
 
     private readonly Option<string> _encoding = EncodingOption.Create(
-        "By default that of the previous version, or else full. Compact takes a third of the space, but publishing needs every node.");
+        "By default that of the previous version, or else full. "
+        + "Balanced takes half of the space, and compact a third. They need more nodes.");
 
     private readonly Option<string> _permanent = Flag.Create("--permanent", "Not even its owner can delete it before it expires.");
     private readonly Option<string> _followLinks = Flag.Create("--follow-links", "Also publish what links point to outside the folder.");
@@ -79,7 +80,7 @@ internal sealed class PublishCommand(CommandConsole console)
         .Add("site id", site?.Id.ToString())
         .Add("collection id", published.Id.ToString())
         .Add("files", $"{published.FileCount} ({HumanText.Size(published.Size)})")
-        .Add("encoding", EncodingNames.Of(published.Encoding))
+        .Add("encoding", published.Encoding.ToName())
         .Add("sent", HumanText.Size(published.UploadedBytes))
         .AddLifetime(published.Status)
         .Add("cost", HumanText.Wal(published.Cost));
@@ -91,7 +92,7 @@ internal sealed class PublishCommand(CommandConsole console)
         .Add("siteId", site?.Id.ToString())
         .Add("files", published.FileCount)
         .Add("size", published.Size)
-        .Add("encoding", EncodingNames.Of(published.Encoding))
+        .Add("encoding", published.Encoding.ToName())
         .Add("uploadedBytes", published.UploadedBytes)
         .Add("cost", (long)published.Cost)
         .AddLifetimeJson(published.Status);
@@ -101,7 +102,7 @@ internal sealed class PublishCommand(CommandConsole console)
     private static string PriceOf(Publication plan)
     {
         string own = plan.AccountCost > 0 ? $", and the account about {HumanText.Wal(plan.AccountCost)}" : "";
-        string packs = plan.Encoding == EncodingType.Compact ? " in compact packs" : "";
+        string packs = plan.Encoding == EncodingType.RS2 ? "" : $" in {plan.Encoding.ToName()} packs";
         return $"{HumanText.Size(plan.NewBytes)} to send for {HumanText.Count(plan.FileCount, "file")}{packs}. "
             + $"The gateway pays about {HumanText.Wal(plan.StoreCost)}{own}, to last until {HumanText.Time(plan.LastsUntil)}.";
     }
@@ -112,7 +113,7 @@ internal sealed class PublishCommand(CommandConsole console)
         FieldReport json = new FieldReport()
             .Add("files", plan.FileCount)
             .Add("size", plan.Size)
-            .Add("encoding", EncodingNames.Of(plan.Encoding))
+            .Add("encoding", plan.Encoding.ToName())
             .Add("uploadedBytes", plan.NewBytes)
             .Add("cost", long.CreateSaturating((UInt128)plan.StoreCost + plan.AccountCost));
         if (site is not null && await walrus.Sites.FindShorteningAsync(site, plan.End, cancellationToken) is { } change)

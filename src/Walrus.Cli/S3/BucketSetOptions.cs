@@ -65,8 +65,8 @@ internal sealed class BucketSetOptions
     public Command Command { get; }
 
     public static Option<string> CreateEncodingOption(string description) =>
-        new Option<string>("--encoding") { Description = description, HelpName = "compact|full" }
-            .Accept(static text => text is "compact" or "full", "compact or full");
+        new Option<string>("--encoding") { Description = description, HelpName = "full|balanced|compact" }
+            .Accept(static text => text is "full" or "balanced" or "compact", "full, balanced or compact");
 
     public static Option<string> CreateUndoOption(string description) =>
         new Option<string>("--undo") { Description = description, HelpName = "DURATION|off" }

@@ -49,7 +49,7 @@ internal static class S3Command
         Argument<string> name = new("NAME") { Description = "3 to 63 lower-case letters, digits, dots and hyphens." };
         Option<string> isPublic = Flag.Create("--public", "Anyone may list and read it, and it is not encrypted.");
         Option<string> encoding = BucketSetOptions.CreateEncodingOption(
-            "Compact takes a third of the space, and survives fewer lost nodes; the server's --s3-encoding if not given.");
+            "Balanced and compact take less space, and survive fewer lost nodes; the server's --s3-encoding if not given.");
         Option<string> undo = BucketSetOptions.CreateUndoOption(
             "Keep deleted and overwritten objects this long for `walrus s3 rewind`; the server's --s3-undo if not given.");
         return new Command("create", "Creates a bucket, unless you have it already.") { name, isPublic, encoding, undo }

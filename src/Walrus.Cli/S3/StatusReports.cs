@@ -63,14 +63,18 @@ internal static class StatusReports
         if (status.FreeingBytes is { } freeing)
         {
             text.Add("in full blobs", Size(Sum(static bucket => bucket.Space?.FullBytes)))
+                .Add("in balanced blobs", Size(Sum(static bucket => bucket.Space?.BalancedBytes)))
                 .Add("in compact blobs", Size(Sum(static bucket => bucket.Space?.CompactBytes)))
                 .Add("on disk", status.DiskBytes is { } onDisk ? $"about {Size(onDisk)}" : null)
                 .Add("capacity charged", Size(Sum(static bucket => bucket.Space?.ChargedBytes)))
                 .Add("about to be freed", Size(freeing));
         }
 
+        string balanced = room.BalancedBytes is { } fits ? $", or {Size(fits)} in balanced ones" : "";
         text.Add("capacity left", $"{Size(status.FreeBytes)} unsold, {Size(status.ReusableBytes)} reusable")
-            .Add("room for about", $"{Size(room.FullBytes)} in full buckets, or {Size(room.CompactBytes)} in compact ones");
+            .Add("room for about", $"{Size(room.FullBytes)} in full buckets{balanced}, or {Size(room.CompactBytes)} in compact ones");
+        if (status.BalancedFallback is { } shortage)
+            text.Add("fallback", $"balanced buckets get full blobs: {shortage}");
         if (status.Fallback is { } cause)
             text.Add("fallback", $"compact buckets get full blobs: {cause}");
         if (status.MovesPaused is { } pause)
@@ -100,8 +104,7 @@ internal static class StatusReports
         _ => "",
     };
 
-    private static int PercentDone(S3SpaceBody space) =>
-        (int)(100 - 100.0 * space.ConvertingBytes / (space.FullBytes + space.CompactBytes));
+    private static int PercentDone(S3SpaceBody space) => (int)(100 - 100.0 * space.ConvertingBytes / space.SumBytes());
 
     private static string Count(long? items, long? bytes) => items is null or 0 ? $"{items}" : $"{items} ({Size(bytes)})";
 

@@ -7,9 +7,9 @@ using Walrus.Cli.Output;
 using Walrus.Cli.Tokens;
 using Walrus.Client.Ledger;
 using Walrus.Client.Storing;
-using Walrus.Client.Text;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Storing;
@@ -35,7 +35,7 @@ internal sealed class StoreArguments
     private readonly Option<string> _wallet =
         new("--wallet") { Description = AccountKey.Describe("that gets the blob object"), HelpName = "FILE" };
 
-    /// <summary>Whether the command stores a quilt, which cannot be compact.</summary>
+    /// <summary>Whether the command stores a quilt, which must be a full blob.</summary>
     public bool IsForQuilt { get; init; }
 
     public void AddTo(Command command)
@@ -51,11 +51,13 @@ internal sealed class StoreArguments
         {
             if (result.GetResult(_permanent) is not null && result.GetResult(_deletable) is not null)
                 result.AddError($"Use only one of {_permanent.Name} and {_deletable.Name}.");
-            bool isCompact = result.GetResult(_encoding)?.Tokens is [var name] && EncodingNames.Find(name.Value) == EncodingType.Compact;
-            if (isCompact && IsForQuilt)
-                result.AddError("A quilt cannot use the compact encoding.");
-            else if (isCompact && _relay.IsUsed(result))
-                result.AddError("An upload relay cannot store a compact blob.");
+            string? name = result.GetResult(_encoding)?.Tokens is [var token] ? token.Value : null;
+            if (EncodingNames.Find(name) is not { } type || !type.HasColumns())
+                return;
+            if (IsForQuilt)
+                result.AddError($"A quilt cannot use the {type.ToName()} encoding.");
+            else if (_relay.IsUsed(result))
+                result.AddError($"An upload relay cannot store a {type.ToName()} blob.");
         });
     }
 

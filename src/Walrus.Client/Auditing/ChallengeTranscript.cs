@@ -108,7 +108,7 @@ public sealed record TranscriptRound(
     byte Round, ImmutableArray<TranscriptBlob> Blobs, ImmutableArray<TranscriptAnswers> Answers,
     ImmutableArray<TranscriptDispute> Disputes)
 {
-    /// <summary>The evidence about compact blobs, or null if the round sampled none.</summary>
+    /// <summary>The evidence about column blobs, or null if the round sampled none.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal CompactTranscript? Compact { get; set; }
 }

@@ -4,10 +4,10 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Auditing;
 
 /// <summary>
-/// The part of a round that concerns compact blobs. The answers of such a round are listed here, because an auditor of release 1.2 would
+/// The part of a round that concerns column blobs. The answers of such a round are listed here, because an auditor of release 1.2 would
 /// find that they do not match their commitments, and would call the transcript forged.
 /// </summary>
-/// <param name="Blobs">The sampled compact blobs, in ascending order.</param>
+/// <param name="Blobs">The sampled column blobs, in ascending order.</param>
 /// <param name="Answers">The answers of the shards that revealed them.</param>
 /// <param name="Metadata">The metadata, in BCS, of the blobs of which a disputed shard showed a wrong symbol.</param>
 internal sealed record CompactTranscript(

@@ -68,7 +68,7 @@ internal sealed class RoundAudit
     /// <exception cref="ChallengeAuditException">The evidence does not match its dispute.</exception>
     public IEnumerable<PairVerdict> Judge(ShardIndex disputed) => _round.Disputes.Where(dispute => dispute.Shard == disputed).Select(Judge);
 
-    /// <summary>Describes what is wrong with a shard's symbols of compact blobs, or returns null if nothing wrong is shown.</summary>
+    /// <summary>Describes what is wrong with a shard's symbols of column blobs, or returns null if nothing wrong is shown.</summary>
     public string? FindCompactFault(ShardIndex shard) => _answers.GetValueOrDefault(shard) is { } shown ? _compact?.FindFault(shown) : null;
 
     private CompactAudit ReadCompact(CompactTranscript compact, ChallengeSeed seed, TranscriptOpening said)
@@ -80,7 +80,7 @@ internal sealed class RoundAudit
         }
         catch (ProtocolException exception)
         {
-            throw Wrong($"has invalid evidence about compact blobs: {exception.Message.TrimEnd('.')}");
+            throw Wrong($"has invalid evidence about column blobs: {exception.Message.TrimEnd('.')}");
         }
     }
 

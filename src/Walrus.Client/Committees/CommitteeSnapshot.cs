@@ -56,7 +56,7 @@ public sealed class CommitteeSnapshot
     /// <summary>The previous committee while shards are being transferred. Its nodes still hold the data that has not moved yet.</summary>
     public CommitteeSnapshot? Previous { get; init; }
 
-    /// <summary>Nodes that have left the committee, and may still hold columns of compact blobs.</summary>
+    /// <summary>Nodes that have left the committee, and may still hold columns of column blobs.</summary>
     internal ImmutableArray<CommitteeMember> FormerMembers { get; init; } = [];
 
     /// <summary>The committee that readers try when a node of this committee does not return the data.</summary>

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;
@@ -10,7 +9,8 @@ internal sealed record HoldingsBody(
     [Description("Present while storage costs more than twice its recent price."), OmitNull] bool? PriceSpike = null,
     [Description("The largest blob that this gateway stores, if its operator has set a limit."), OmitNull] Amount? MaxBodySize = null,
     [Description("The largest blob that this gateway serves, if its operator has set a limit."), OmitNull] Amount? MaxBlobSize = null,
-    [Description("Present if this gateway stores and serves collections with compact packs."), OmitNull] bool? CompactPacks = null)
+    [Description("Present if this gateway stores and serves collections with compact packs."), OmitNull] bool? CompactPacks = null,
+    [Description("Present if this gateway stores and serves collections with balanced packs."), OmitNull] bool? BalancedPacks = null)
 {
     public const int MaxBlobs = 100;
 }
@@ -19,7 +19,7 @@ internal sealed record HoldingBody(
     BlobId BlobId, [Description("null: the blob is not certified.")] uint? EndEpoch, uint? PermanentEndEpoch,
     [Description("The owner's certified objects, at most the 16 that end last.")] OwnedCopyBody[] Owned, KeptCopyBody? Kept,
     [Description("The latest end of a shared permanent copy, which anyone can extend."), OmitNull] uint? SharedEndEpoch = null,
-    [Description("Compact for a compact blob, and otherwise absent."), OmitNull] string? EncodingType = null,
+    [Description("Compact or Balanced. It is absent for a full blob."), OmitNull] string? EncodingType = null,
     [Description("With probe=true: present if too few nodes report that they hold a certified blob."), OmitNull] bool? Unreadable = null)
 {
     public EncodingType GetEncoding() => EncodingNames.Find(EncodingType) ?? Core.Identifiers.EncodingType.RS2;

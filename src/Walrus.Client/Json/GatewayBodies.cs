@@ -28,7 +28,7 @@ internal sealed record MarkedInvalidBody(BlobId BlobId, [Unread] EventIdBody Eve
 
 internal sealed record BlobBody(
     ObjectId Id, [Unread] uint RegisteredEpoch, BlobId BlobId, [Unread] ulong Size,
-    [Unread, Keywords("""{"enum":["RS2","Compact"]}""")] string EncodingType,
+    [Unread, Keywords("""{"enum":["RS2","Compact","Balanced"]}""")] string EncodingType,
     [Unread] uint? CertifiedEpoch, StorageResourceBody Storage, [Unread] bool Deletable)
 {
     public static BlobBody Of(LedgerBlob blob) => new(

@@ -3,7 +3,6 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using Walrus.Client.Ledger;
-using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Json;

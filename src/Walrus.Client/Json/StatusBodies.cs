@@ -120,11 +120,18 @@ internal sealed record NetworkStatusBody(
     };
 }
 
-internal sealed record EncodingsBody(StoredBlobsBody Full, StoredBlobsBody Compact)
+internal sealed record EncodingsBody(
+    StoredBlobsBody Full, StoredBlobsBody Compact, [OmitNull, Description("Absent if there are none.")] StoredBlobsBody? Balanced = null)
 {
-    public string Describe(Func<ulong, string> size) =>
-        $"{size(Full.Bytes)} in {HumanText.Count(Full.Blobs, "full blob")}, "
-        + $"{size(Compact.Bytes)} in {HumanText.Count(Compact.Blobs, "compact blob")}";
+    public ulong SumBytes() => Full.Bytes.Value + Compact.Bytes.Value + (Balanced?.Bytes.Value ?? 0);
+
+    public string Describe(Func<ulong, string> size)
+    {
+        string balanced = Balanced is null ? "" : $"{Count(Balanced, "balanced blob")}, ";
+        return $"{Count(Full, "full blob")}, {balanced}{Count(Compact, "compact blob")}";
+
+        string Count(StoredBlobsBody stored, string noun) => $"{size(stored.Bytes)} in {HumanText.Count(stored.Blobs, noun)}";
+    }
 }
 
 internal sealed record StoredBlobsBody(long Blobs, [Description("Their size before encoding.")] Amount Bytes);
@@ -132,14 +139,17 @@ internal sealed record StoredBlobsBody(long Blobs, [Description("Their size befo
 internal sealed record ToleranceBody(
     int Writes,
     [Description("For the weakest stored blobs.")] int Reads,
-    [OmitNull, Description("For full blobs. Present only while compact blobs are stored.")] int? FullReads = null)
+    [OmitNull, Description("For full blobs. Present only while compact or balanced blobs are stored.")] int? FullReads = null,
+    [OmitNull, Description("Present if the weakest stored blobs are balanced.")] bool? IsBalanced = null)
 {
+    private string Weakest => IsBalanced == true ? "balanced" : "compact";
+
     public string Describe() => Describe("node");
 
     public string Describe(string unit) => (Writes, Reads) switch
     {
         ( < 0, < 0) when FullReads >= 0 => "Too few nodes respond: nothing can be stored, and only full blobs can be read.",
-        (_, < 0) when FullReads >= 0 => $"Some compact blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
+        (_, < 0) when FullReads >= 0 => $"Some {Weakest} blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
         ( < 0, < 0) => "Too few nodes respond: nothing can be stored or read.",
         (_, < 0) => $"Some blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
         ( < 0, _) => $"Too few nodes respond: nothing can be stored. {DescribeReads(unit)}",
@@ -150,7 +160,7 @@ internal sealed record ToleranceBody(
 
     private string DescribeReads(string unit) => Reads > 0
         ? $"Reads survive {Failures(Reads, unit)}.{DescribeFull(unit)}"
-        : $"One more failed {unit} makes your {(FullReads > 0 ? "compact " : "")}files unreadable.{DescribeFull(unit)}";
+        : $"One more failed {unit} makes your {(FullReads > 0 ? $"{Weakest} " : "")}files unreadable.{DescribeFull(unit)}";
 
     private string DescribeFull(string unit) => FullReads > Reads ? $" Full blobs survive {Failures(FullReads.Value, unit)}." : "";
 
@@ -320,10 +330,19 @@ internal sealed record OnDiskBody([Description("Includes deleted data that is no
 
 /// <summary>An estimate of the bytes that can still be stored in large blobs, before encoding.</summary>
 internal sealed record RoomBody(
-    Amount FullBytes, [OmitNull, Description("Absent if the network takes no compact blobs.")] Amount? CompactBytes = null)
+    Amount FullBytes, [OmitNull, Description("Absent if the network takes no compact blobs.")] Amount? CompactBytes = null,
+    [OmitNull, Description("Absent if the network takes no balanced blobs.")] Amount? BalancedBytes = null)
 {
-    public string Describe(Func<ulong, string> size) =>
-        $"{size(FullBytes)} in full blobs{(CompactBytes is { } compact ? $", or {size(compact)} in compact ones" : "")}";
+    public Amount? For(EncodingType encoding) => encoding switch
+    {
+        EncodingType.Compact => CompactBytes,
+        EncodingType.Balanced => BalancedBytes,
+        _ => FullBytes,
+    };
+
+    public string Describe(Func<ulong, string> size) => $"{size(FullBytes)} in full blobs"
+        + (BalancedBytes is { } balanced ? $", or {size(balanced)} in balanced ones" : "")
+        + (CompactBytes is { } compact ? $", or {size(compact)} in compact ones" : "");
 }
 
 /// <summary>The disk space of the nodes of one process.</summary>

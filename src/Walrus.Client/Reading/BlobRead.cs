@@ -141,12 +141,12 @@ public sealed class BlobRead : IAsyncDisposable
 
     internal async Task StartAsync(CancellationToken cancellationToken)
     {
-        bool checkPadding = !Metadata.IsCompact && _check is ConsistencyCheck.Default or ConsistencyCheck.Strict;
+        bool checkPadding = !Metadata.HasColumns && _check is ConsistencyCheck.Default or ConsistencyCheck.Strict;
         if (checkPadding)
             PaddingCheck.RequireZeroRows(Metadata, RowsOfData());
         if (_check == ConsistencyCheck.Strict)
             await RebuildAsync(cancellationToken).ConfigureAwait(false);
-        else if (Metadata.IsCompact && Length > 0)
+        else if (Metadata.HasColumns && Length > 0)
             await OpenCompactAsync(cancellationToken).ConfigureAwait(false);
         else if (IsShared && (_share = _rebuilds.TryJoinFinished(Metadata.BlobId, _fetcher.SkipsRoots)) is not null)
             _rebuilt = await _share.Blob.ConfigureAwait(false);

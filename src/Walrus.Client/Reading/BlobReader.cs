@@ -106,7 +106,7 @@ public sealed class BlobReader
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, ObjectId? healing, BoundedWork work) =>
         new(metadata, committee, _clients, work, Reputation) { Healing = healing };
 
-    /// <summary>Creates a verified read of a whole compact blob, without starting it. The caller accounts for its memory.</summary>
+    /// <summary>Creates a verified read of a whole column blob, without starting it. The caller accounts for its memory.</summary>
     internal CompactRead CreateCompactRead(
         VerifiedBlobMetadata metadata, CommitteeSnapshot committee, IReadOnlySet<ObjectId> askedLast, BoundedWork work, int windowBytes)
     {
@@ -120,7 +120,7 @@ public sealed class BlobReader
     }
 
     /// <summary>
-    /// Fetches k whole columns of a compact blob from any nodes that hold them, and verifies each against its root. The caller accounts for
+    /// Fetches k whole columns of a column blob from any nodes that hold them, and verifies each against its root. The caller accounts for
     /// their memory, which is about the size of the blob.
     /// </summary>
     /// <exception cref="BlobUnavailableException">Too few valid columns are available.</exception>
@@ -152,9 +152,9 @@ public sealed class BlobReader
         SliverFetcher fetcher = new(metadata, committee, _clients, _work, Reputation, Known) { SkipsRoots = skipsRoots };
         BlobRead read = new(metadata, fetcher, _rebuilds, _work, _options, _time, wanted, range is null ? check : null);
 
-        // The first window of a compact blob already shows whether enough nodes respond.
+        // The first window of a column blob already shows whether enough nodes respond.
         Task quorumProbe =
-            metadata.IsCompact ? Task.CompletedTask : _quorumProbe.RequireEnoughAsync(metadata, committee, cancellationToken);
+            metadata.HasColumns ? Task.CompletedTask : _quorumProbe.RequireEnoughAsync(metadata, committee, cancellationToken);
         try
         {
             await read.StartAsync(cancellationToken).ConfigureAwait(false);

@@ -8,7 +8,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// Rebuilds a whole blob from any k1 primary slivers or any k2 secondary slivers (data plane 10.2), or a compact blob from any k2 columns.
+/// Rebuilds a whole blob from any k1 primary slivers or any k2 secondary slivers (data plane 10.2), or a column blob from any k columns.
 /// The slivers and the blob are held in memory at the same time.
 /// </summary>
 internal sealed class BlobRebuild(
@@ -21,7 +21,7 @@ internal sealed class BlobRebuild(
     /// <summary>Returns the memory needed to rebuild a blob, in bytes.</summary>
     public static long MemoryOf(VerifiedBlobMetadata metadata)
     {
-        long slivers = metadata.IsCompact ? metadata.Geometry.SourceColumns : metadata.Parameters.PrimarySymbols;
+        long slivers = metadata.Parameters.ShardsToRead(metadata.EncodingType);
         return slivers * metadata.SliverLength(Axis.Primary) + metadata.UnencodedLength;
     }
 
@@ -32,7 +32,7 @@ internal sealed class BlobRebuild(
     {
         try
         {
-            if (metadata.IsCompact)
+            if (metadata.HasColumns)
             {
                 FetchedColumns columns =
                     await fetcher.CreateCompactFetcher(time).FetchWholeAsync(verifies: true, cancellationToken).ConfigureAwait(false);

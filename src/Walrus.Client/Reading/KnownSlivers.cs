@@ -52,7 +52,7 @@ internal sealed class KnownSlivers(long? capacity = null)
 
     private Bytes32[] DigestsOf(VerifiedBlobMetadata metadata)
     {
-        if (metadata.IsCompact || metadata.SymbolSize > MaxSymbolSize)
+        if (metadata.HasColumns || metadata.SymbolSize > MaxSymbolSize)
             return [];
         int rowBytes = metadata.SliverLength(Axis.Primary);
         long rows = (metadata.UnencodedLength + rowBytes - 1) / rowBytes;

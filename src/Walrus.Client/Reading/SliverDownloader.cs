@@ -23,8 +23,7 @@ internal sealed class SliverDownloader(VerifiedBlobMetadata metadata, StorageNod
     public async Task<FetchedSliver> GetAsync(CommitteeMember node, SliverIndex index, Axis axis, CancellationToken cancellationToken)
     {
         SliverPairIndex pair = metadata.Parameters.PairOf(index, axis);
-        PooledBytes body = await clients.For(node)
-            .GetSliverAsync(Blob, pair, axis, metadata.UnencodedLength, cancellationToken).ConfigureAwait(false);
+        PooledBytes body = await clients.For(node).GetSliverAsync(metadata, pair, axis, cancellationToken).ConfigureAwait(false);
         return Unpack(node, body, () => RequireRequested([Sliver.FromBytes(body.Memory, axis)], [index], axis))[0];
     }
 

@@ -12,7 +12,7 @@ internal static class S3Extensions
     /// <summary>The header in a <c>GET ?acl</c> response that indicates that no ACL was set, so the default is shown.</summary>
     public const string DefaultAclHeader = "x-walrus-default-acl";
 
-    /// <summary>The header that chooses the encoding of a new bucket: <c>compact</c> or <c>full</c>.</summary>
+    /// <summary>The header that chooses the encoding of a new bucket: <c>full</c>, <c>balanced</c> or <c>compact</c>.</summary>
     public const string EncodingHeader = "x-walrus-encoding";
 
     /// <summary>The message that explains the effect of changing a bucket's encoding.</summary>
@@ -39,6 +39,9 @@ internal sealed record S3StatusBody(
 
     /// <summary>The reason why compact buckets currently get full blobs.</summary>
     public string? Fallback { get; init; }
+
+    /// <summary>The reason why balanced buckets currently get full blobs.</summary>
+    public string? BalancedFallback { get; init; }
 
     /// <summary>
     /// The reason why the server has paused the packing, merging and conversion of objects. Only callers with the root key receive it.
@@ -105,8 +108,8 @@ internal sealed record S3WebhookBody(string Name, bool HasUrl, long Waiting)
 /// <summary>The response to <c>POST /_walrus/webhooks/NAME/retry</c> and <c>clear</c>: the number of events affected.</summary>
 internal sealed record S3EventCountBody(long Events);
 
-/// <summary>An estimate of the bytes that can still be stored, in either full or compact buckets.</summary>
-internal sealed record S3RoomBody(long FullBytes, long CompactBytes);
+/// <summary>An estimate of the bytes that can still be stored, if all of them go to buckets of one encoding.</summary>
+internal sealed record S3RoomBody(long FullBytes, long CompactBytes, long? BalancedBytes = null);
 
 /// <summary>The bytes of a bucket that are on the network.</summary>
 /// <param name="FullBytes">The unencoded bytes in full blobs.</param>
@@ -114,7 +117,12 @@ internal sealed record S3RoomBody(long FullBytes, long CompactBytes);
 /// <param name="ConvertingBytes">The unencoded bytes that have yet to be converted to the bucket's encoding.</param>
 /// <param name="ChargedBytes">The encoded size of the live blobs, each rounded up to whole MiB.</param>
 /// <param name="FreeingBytes">The same for the blobs that are about to be deleted.</param>
-internal sealed record S3SpaceBody(long FullBytes, long CompactBytes, long ConvertingBytes, long ChargedBytes, long FreeingBytes);
+/// <param name="BalancedBytes">The unencoded bytes in balanced blobs.</param>
+internal sealed record S3SpaceBody(
+    long FullBytes, long CompactBytes, long ConvertingBytes, long ChargedBytes, long FreeingBytes, long BalancedBytes = 0)
+{
+    public long SumBytes() => FullBytes + BalancedBytes + CompactBytes;
+}
 
 /// <summary>A hold, which retains the quilts that a backup needs. Sizes are in encoded bytes, like the network's capacity.</summary>
 /// <param name="Id">The number of the hold.</param>
@@ -145,7 +153,7 @@ internal sealed record S3BucketBody(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPublicObjects { get; init; }
 
-    /// <summary>Either <c>compact</c> or <c>full</c>. Servers before release 1.3 send none of these properties.</summary>
+    /// <summary><c>full</c>, <c>balanced</c> or <c>compact</c>. Servers before release 1.3 send none of these properties.</summary>
     public string? Encoding { get; init; }
 
     public S3SizeBody? Size { get; init; }

@@ -28,9 +28,7 @@ internal sealed class HolderProbe(StorageNodeClients clients)
     private static async Task<bool> IsReadableAsync(
         BlobId blob, EncodingType encoding, BlobPersistence persistence, Holder[] holders, CancellationToken cancellationToken)
     {
-        int shards = holders.Sum(static holder => holder.Shards);
-        int faulty = ShardWeights.MaxFaulty(shards);
-        int missing = shards - (encoding == EncodingType.Compact ? faulty : 2 * faulty);
+        int missing = new RedStuffParameters(holders.Sum(static holder => holder.Shards)).ShardsToRead(encoding);
         var responses = QuorumRequests.AskAsync(
             holders, (holder, stop) => CountHeldShardsAsync(holder, blob, persistence, stop), wave: null, cancellationToken);
         await foreach ((_, int held) in responses.ConfigureAwait(false))

@@ -39,7 +39,7 @@ internal interface IInProcessNode
 
     /// <summary>
     /// Returns the node's signing key for the given committee. If all nodes run in this process, the uploader uses their keys to prepare a
-    /// compact blob's certificate while it waits for their confirmations.
+    /// column blob's certificate while it waits for their confirmations.
     /// </summary>
     BlsSecretKey? FindKey(CertifyingCommittee committee);
 }

@@ -9,6 +9,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
 using Walrus.Core.Signatures;
@@ -80,6 +81,12 @@ public sealed class StorageNodeClient
     public Task<PooledBytes> GetSliverAsync(BlobId blob, SliverPairIndex pair, Axis axis, long blobSize, CancellationToken cancellation) =>
         _channel.DownloadAsync(
             SliverPath(blob, pair, axis), StorageNodeLimits.SliverBody(_parameters, axis, blobSize),
+            _options.TransferTimeout, cancellation);
+
+    /// <summary>Gets a sliver of a blob in any encoding, as an unverified BCS-encoded SliverData.</summary>
+    internal Task<PooledBytes> GetSliverAsync(VerifiedBlobMetadata blob, SliverPairIndex pair, Axis axis, CancellationToken cancellation) =>
+        _channel.DownloadAsync(
+            SliverPath(blob.BlobId, pair, axis), blob.SliverLength(axis) + StorageNodeLimits.SliverOverhead,
             _options.TransferTimeout, cancellation);
 
     /// <summary>Stores a BCS-encoded SliverData. The memory can be reused once the task completes.</summary>
@@ -177,7 +184,7 @@ public sealed class StorageNodeClient
         return PostInconsistencyEvidenceAsync(blob, proof.Axis, proof.ToBytes(), cancellation);
     }
 
-    /// <summary>Sends an inconsistency proof for a full blob, or a member's claim about a compact blob.</summary>
+    /// <summary>Sends an inconsistency proof for a full blob, or a member's claim about a column blob.</summary>
     internal Task<SignedMessage> PostInconsistencyEvidenceAsync(BlobId blob, Axis axis, byte[] evidence, CancellationToken cancellation)
     {
         string path = $"v1/blobs/{blob}/inconsistencyProof/{axis.WireName()}";

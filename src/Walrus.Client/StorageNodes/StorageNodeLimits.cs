@@ -17,7 +17,7 @@ public static class StorageNodeLimits
     public static int SliverBody(RedStuffParameters parameters)
     {
         ArgumentNullException.ThrowIfNull(parameters);
-        return parameters.SecondarySymbols * RedStuffParameters.MaxSymbolSize + SliverOverhead;
+        return parameters.MaxSliverLength() + SliverOverhead;
     }
 
     /// <summary>Returns the limit for a sliver of this axis, for a blob of <paramref name="blobSize"/> unencoded bytes.</summary>

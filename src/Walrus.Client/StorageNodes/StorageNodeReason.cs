@@ -21,7 +21,7 @@ public enum StorageNodeReason
     /// <summary>The blob is certified to be inconsistent.</summary>
     InvalidBlob,
 
-    /// <summary>The encoding type is neither RS2 nor compact.</summary>
+    /// <summary>The encoding type is not RS2, balanced or compact.</summary>
     UnsupportedEncodingType,
 
     /// <summary>The cache for uploads that are waiting for their registration is full.</summary>

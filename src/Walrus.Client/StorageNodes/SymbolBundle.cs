@@ -18,7 +18,7 @@ internal sealed record SymbolBundle(BlobId Blob, Axis Axis, IReadOnlyList<Sliver
     /// <summary>The size of an entry's header in bytes.</summary>
     public const int HeaderLength = sizeof(ushort);
 
-    /// <summary>The symbol size of a compact blob, which saves the node from reading the metadata. It is null for an RS2 blob.</summary>
+    /// <summary>The symbol size of a column blob, which saves the node from reading the metadata. It is null for an RS2 blob.</summary>
     public int? SymbolSize { get; init; }
 
     public string Path =>

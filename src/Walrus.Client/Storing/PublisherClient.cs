@@ -134,8 +134,8 @@ public sealed class PublisherClient(HttpClient http)
         StringBuilder path = new(string.Create(CultureInfo.InvariantCulture, $"/v1/blobs?epochs={order.Epochs}"));
         if (order.Permanent)
             path.Append("&permanent=true");
-        if (order.Encoding == EncodingType.Compact)
-            path.Append("&encoding_type=compact");
+        if (order.Encoding != EncodingType.RS2)
+            path.Append("&encoding_type=").Append(order.Encoding.ToName());
         if (order.Force)
             path.Append("&force=true");
         if (order.Share)

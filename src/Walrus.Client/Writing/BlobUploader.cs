@@ -70,7 +70,7 @@ public sealed class BlobUploader(
             ? new(MemoryLease.None)
             : _largeSources.TakeAsync(Math.Min(source.Length, memory.TotalBytes), MaxAdmissionWait, cancellationToken);
 
-    /// <summary>Prepares a blob in the given encoding. The upload of a compact blob succeeds only if every node confirms it.</summary>
+    /// <summary>Prepares a blob in the given encoding.</summary>
     internal async Task<PreparedBlob> PrepareAsync(
         RedStuffParameters parameters, EncodingType type, IBlobSource source, CancellationToken cancellation)
     {
@@ -104,7 +104,7 @@ public sealed class BlobUploader(
             if (slivers is null)
                 return encoder.ComputeMetadata(source, encoding);
             VerifiedBlobMetadata metadata = encoder.Encode(source, slivers, encoding);
-            if (!metadata.IsCompact)
+            if (!metadata.HasColumns)
                 Known?.AddEncoded(metadata, slivers);
             return metadata;
         }
@@ -136,8 +136,8 @@ public sealed class BlobUploader(
         PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellation) =>
         UploadAsync(blob, committee, persistence, limit, _options, cancellation);
 
-    /// <summary>Uploads a compact blob without waiting for a node that is stopped or has stalled, and records such nodes.</summary>
-    /// <exception cref="InsufficientConfirmationsException">A node did not confirm the blob.</exception>
+    /// <summary>Uploads a column blob without waiting for a node that is stopped or has stalled, and records such nodes.</summary>
+    /// <exception cref="InsufficientConfirmationsException">Too few nodes confirmed the blob.</exception>
     internal async Task<UploadResult> UploadOrFailFastAsync(
         PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, TimeSpan stallTimeout,
         CancellationToken cancellationToken)
@@ -150,24 +150,35 @@ public sealed class BlobUploader(
         }
         catch (InsufficientConfirmationsException exception)
         {
-            foreach (NodeUploadResult node in exception.Nodes.Where(static node => node.State == NodeUploadState.Failed))
-                clients.For(node.Member).Uploads.RecordOutage(node.Failure!.Message);
+            RecordOutages(exception.Nodes);
             throw;
         }
     }
 
-    /// <summary>Names the members that made a compact upload fail and have not returned since. Returns null if there are none.</summary>
+    /// <summary>
+    /// Names the members that failed an earlier upload and have not returned, if the others are too few for this encoding. Otherwise
+    /// returns null.
+    /// </summary>
     internal async Task<string?> DescribeAbsentNodesAsync(
-        CommitteeSnapshot committee, TimeSpan probeWait, CancellationToken cancellationToken)
+        CommitteeSnapshot committee, EncodingType type, TimeSpan probeWait, CancellationToken cancellationToken)
     {
-        string?[] outages = await Task.WhenAll(committee.Members.Select(DescribeOutageAsync)).ConfigureAwait(false);
-        string[] absent = [.. outages.OfType<string>()];
-        return absent.Length == 0 ? null : InsufficientConfirmationsException.DescribeAbsent(absent);
+        int spare = committee.Parameters.Shards - committee.Parameters.ShardsToCertify(type);
+        CommitteeMember[] suspects = [.. committee.Members.Where(member => clients.For(member).Uploads.HasOutage)];
+        if (suspects.Sum(static member => member.Weight) <= spare)
+            return null;
+        string?[] outages = await Task.WhenAll(
+            suspects.Select(member => clients.For(member).Uploads.FindOutageAsync(probeWait, cancellationToken))).ConfigureAwait(false);
+        (CommitteeMember Member, string? Cause)[] absent = [.. suspects.Zip(outages).Where(static node => node.Second is not null)];
+        IEnumerable<string> names = absent.Select(static node => $"{node.Member.Name} ({node.Cause})");
+        return absent.Sum(static node => node.Member.Weight) <= spare
+            ? null
+            : InsufficientConfirmationsException.DescribeAbsent(committee.Parameters, type, names);
+    }
 
-        async Task<string?> DescribeOutageAsync(CommitteeMember member) =>
-            await clients.For(member).Uploads.FindOutageAsync(probeWait, cancellationToken).ConfigureAwait(false) is { } cause
-                ? $"{member.Name} ({cause})"
-                : null;
+    private void RecordOutages(IEnumerable<NodeUploadResult> nodes)
+    {
+        foreach (NodeUploadResult node in nodes.Where(static node => node.State == NodeUploadState.Failed))
+            clients.For(node.Member).Uploads.RecordOutage(node.Failure!.Message);
     }
 
     private async Task<UploadResult> UploadAsync(
@@ -186,7 +197,13 @@ public sealed class BlobUploader(
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
         long start = time.GetTimestamp();
         UploadJob job = new(metadata, persistence, committee.Epoch, settings, time);
-        UploadQuorum quorum = new(committee, job, verifier);
+
+        // A node that stalls delays only the first balanced blob. It is awaited again once it has confirmed one in time.
+        bool isBalanced = metadata.EncodingType == EncodingType.Balanced;
+        UploadQuorum quorum = new(committee, job, verifier)
+        {
+            IsAwaited = member => isBalanced && !clients.For(committee.Members[member]).Uploads.HasOutage,
+        };
         // The nodes probably still hold a recently uploaded blob, so query them before sending slivers.
         SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null ? blob.Slivers : null;
         RunningUpload upload =
@@ -195,24 +212,35 @@ public sealed class BlobUploader(
         try
         {
             upload.Start(committee, clients);
-            ConfirmationCertificate certificate = await quorum.Certified.WaitAsync(stop.Token).ConfigureAwait(false);
+            ConfirmationCertificate certificate = await CertifyAsync(quorum, stop.Token, cancellation).ConfigureAwait(false);
             _certified.GetOrAdd(metadata.BlobId, certificate);
             TimeSpan quorumTime = time.GetElapsedTime(start);
             _quorumTime?.Record(quorumTime.TotalSeconds);
             blob.Slivers?.Lease.EndWorkAfter(quorumTime);
-            isInBackground = !metadata.IsCompact && TryMoveToBackground(upload, blob);
+            if (isBalanced)
+                RecordOutages(quorum.Results());
+            isInBackground = (!metadata.HasColumns || quorum.LacksMembers) && TryMoveToBackground(upload, blob);
             if (!isInBackground)
                 await GraceAsync(upload.Finished, quorumTime, stop.Token).ConfigureAwait(false);
             return new UploadResult(certificate, quorum.Results());
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            throw quorum.CreateFailure();
         }
         finally
         {
             if (!isInBackground)
                 await upload.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<ConfirmationCertificate> CertifyAsync(
+        UploadQuorum quorum, CancellationToken deadline, CancellationToken cancellation)
+    {
+        try
+        {
+            return await quorum.Certified.WaitAsync(deadline).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return quorum.CertifyWithoutWaiting() ? await quorum.Certified.ConfigureAwait(false) : throw quorum.CreateFailure();
         }
     }
 

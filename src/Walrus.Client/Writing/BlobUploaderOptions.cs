@@ -74,6 +74,6 @@ public sealed record BlobUploaderOptions
     /// <summary>The maximum time to wait for memory that other operations hold.</summary>
     public TimeSpan MemoryWait { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>If set, a compact upload fails when a node makes no progress for this long after a quorum has confirmed.</summary>
+    /// <summary>If set, a node counts as failed when it makes no progress for this long after a quorum has confirmed.</summary>
     internal TimeSpan? StallTimeout { get; init; }
 }

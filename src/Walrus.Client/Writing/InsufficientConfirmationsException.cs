@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
 
 namespace Walrus.Client.Writing;
 
@@ -28,16 +30,24 @@ public sealed class InsufficientConfirmationsException : Exception
     /// <summary>The number of shards held by the nodes that confirmed.</summary>
     public int ConfirmedWeight => WeightOf(Nodes);
 
-    /// <summary>Creates the exception for a compact blob. If any node has failed, the unfinished nodes are not named.</summary>
-    internal static InsufficientConfirmationsException ForCompactBlob(BlobId blob, ImmutableArray<NodeUploadResult> nodes)
+    /// <summary>Creates the exception for a column blob. If the failed nodes explain it, the unfinished nodes are not named.</summary>
+    internal static InsufficientConfirmationsException ForColumnBlob(VerifiedBlobMetadata blob, ImmutableArray<NodeUploadResult> nodes)
     {
-        bool hasFailures = nodes.Any(static node => node.State == NodeUploadState.Failed);
-        NodeUploadState blamed = hasFailures ? NodeUploadState.Failed : NodeUploadState.Unfinished;
-        return new(DescribeAbsent(nodes.Where(node => node.State == blamed).Select(Describe)), blob, nodes);
+        NodeUploadResult[] failed = [.. nodes.Where(static node => node.State == NodeUploadState.Failed)];
+        int left = blob.Parameters.Shards - failed.Sum(static node => node.Member.Weight);
+        IEnumerable<NodeUploadResult> blamed = left < blob.Parameters.ShardsToCertify(blob.EncodingType)
+            ? failed
+            : nodes.Where(static node => node.State != NodeUploadState.Confirmed);
+        return new(DescribeAbsent(blob.Parameters, blob.EncodingType, blamed.Select(Describe)), blob.BlobId, nodes);
     }
 
-    internal static string DescribeAbsent(IEnumerable<string> nodes) =>
-        $"A compact blob needs every storage node. Absent: {string.Join("; ", nodes)}.";
+    internal static string DescribeAbsent(RedStuffParameters parameters, EncodingType type, IEnumerable<string> nodes)
+    {
+        string needed = type == EncodingType.Compact
+            ? "every storage node"
+            : $"nodes with {parameters.ShardsToCertify(type)} of the {parameters.Shards} shards";
+        return $"A {type.ToName()} blob needs {needed}. Absent: {string.Join("; ", nodes)}.";
+    }
 
     private static string Describe(NodeUploadResult node) => $"{node.Member.Name} ({node.Failure?.Message ?? "not finished"})";
 

@@ -4,8 +4,8 @@ using Walrus.Client.Work;
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// Tracks how this process's uploads to one node are going. A compact blob needs every node, so its store checks here before it encodes and
-/// pays. This class is thread-safe.
+/// Tracks how this process's uploads to one node are going. A column blob needs all or most nodes, so its store checks here before it
+/// encodes and pays. This class is thread-safe.
 /// </summary>
 internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider time)
 {
@@ -21,9 +21,12 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
     /// <summary>The last time that the node accepted slivers or confirmed a blob, in any upload.</summary>
     public Progress Progress { get; } = new(time);
 
+    /// <summary>Whether the node has failed the upload of a column blob, and has confirmed nothing since.</summary>
+    public bool HasOutage => Volatile.Read(ref _outage) is not null;
+
     private bool HasPassedProbe => _probe is { IsCompletedSuccessfully: true, Result: true };
 
-    /// <summary>Records that the node has confirmed a blob of either encoding, which ends its outage.</summary>
+    /// <summary>Records that the node has confirmed a blob of any encoding, which ends its outage.</summary>
     public void RecordConfirmation()
     {
         Progress.Record();
@@ -31,7 +34,7 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
             (_outage, _probe, _relapsedAt) = (null, null, null);
     }
 
-    /// <summary>Records that a compact upload failed because of this node.</summary>
+    /// <summary>Records that this node has failed the upload of a column blob.</summary>
     public void RecordOutage(string cause)
     {
         lock (_gate)

@@ -171,7 +171,7 @@ internal sealed class SharedEncoding(
     {
         long start = job.Time.GetTimestamp();
         // A compact blob needs every node, so dropping a slow one would gain nothing, unless the caller can fall back.
-        bool needsAll = job.Metadata.IsCompact && job.Options.StallTimeout is null;
+        bool needsAll = Encoding == EncodingType.Compact && job.Options.StallTimeout is null;
         int awaited = needsAll ? consumers.Length : consumers.Length - consumers.Length / 3;
         await foreach (Task _ in Task.WhenEach(consumers.Select(static consumer => consumer.Finished))
             .WithCancellation(stop).ConfigureAwait(false))

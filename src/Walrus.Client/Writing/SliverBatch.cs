@@ -118,7 +118,7 @@ internal sealed class SliverBatch : ISliverMemory, IDisposable
     {
         private const int TrailerLength = 2 * sizeof(ushort);
 
-        // A compact blob has no secondary slivers.
+        // A column blob has no secondary slivers.
         public int Length { get; } = DataLength == 0 ? 0 : SliverBundle.TagLength + Sliver.BcsLength(DataLength);
 
         public int HeaderLength => Length - TrailerLength - DataLength;

@@ -9,8 +9,12 @@ namespace Walrus.Client.Writing;
 
 /// <summary>
 /// Tracks the confirmed and failed nodes by shard weight, to decide whether an upload has succeeded or failed, and whether failed nodes
-/// must be retried. A full blob needs a quorum of the shards, and a compact blob needs all of them. This class is thread-safe.
+/// must be retried. This class is thread-safe.
 /// </summary>
+/// <remarks>
+/// A full blob needs a quorum of the shards, and a compact blob needs all of them. A balanced blob needs about four fifths, but its upload
+/// waits for every node that responds. A node that misses its columns has to download the whole blob to rebuild them.
+/// </remarks>
 internal sealed class UploadQuorum : IDisposable
 {
     private readonly Lock _gate = new();
@@ -24,7 +28,11 @@ internal sealed class UploadQuorum : IDisposable
     // After more failures than this, a node counts as failed until it confirms, so that a flapping node cannot delay the result forever.
     private const int FailuresForgiven = 2;
 
+    // A node that keeps making a little progress delays a balanced blob by at most this many times the wait for an idle node.
+    private const int SlowNodeFactor = 4;
+
     private readonly BlobUploaderOptions _options;
+    private readonly int _needed;
     private readonly ITimer _recovery;
     private readonly long _startedAt;
     private TimeSpan? _quorumTime;
@@ -35,6 +43,7 @@ internal sealed class UploadQuorum : IDisposable
         _committee = committee;
         _job = job;
         _options = job.Options;
+        _needed = committee.Parameters.ShardsToCertify(job.Metadata.EncodingType);
         _startedAt = job.Time.GetTimestamp();
         _recovery = job.Time.CreateTimer(
             static quorum => ((UploadQuorum)quorum!).GiveUp(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -49,6 +58,21 @@ internal sealed class UploadQuorum : IDisposable
     /// <summary>Completes with true if failed nodes must be retried, or with false if the upload is decided first.</summary>
     public Task<bool> RetriesNeeded => _retries.Task;
 
+    /// <summary>
+    /// Whether the certificate waits for a member although it has enough shards. This is asked only for members that have not finished.
+    /// </summary>
+    public Func<int, bool> IsAwaited { get; init; } = static _ => false;
+
+    /// <summary>Whether a member has failed, or has not finished.</summary>
+    public bool LacksMembers
+    {
+        get
+        {
+            lock (_gate)
+                return _aggregator.Weight < _committee.Parameters.Shards;
+        }
+    }
+
     /// <summary>Records a node's confirmation.</summary>
     /// <exception cref="InvalidMessageException">The confirmation is for a different message.</exception>
     public void Confirm(int member, NodeConfirmation confirmation)
@@ -59,23 +83,17 @@ internal sealed class UploadQuorum : IDisposable
             _entries[member] = new Entry(NodeUploadState.Confirmed, null, MayRecover: false, Failures: 0);
             if (_aggregator.IsEnough)
                 _quorumTime ??= _job.Time.GetElapsedTime(_startedAt);
-            if (!_certified.Task.IsCompleted && TryCertify() is { } certificate)
-                Decide(() => _certified.TrySetResult(certificate));
-            foreach (ushort rejected in _aggregator.Rejected)
-                _entries[rejected] = new Entry(
-                    NodeUploadState.Failed, new InvalidMessageException("The confirmation's signature is wrong."),
-                    MayRecover: false, Failures: 1);
             Review();
         }
     }
 
     /// <summary>
-    /// Starts preparing a compact blob's storage certificate in the background. Such a blob needs every node's confirmation, so the signers
-    /// are known in advance. Does nothing unless this process has the keys of all nodes.
+    /// Starts preparing a column blob's storage certificate in the background. Such a blob normally gets every node's confirmation, so the
+    /// signers are known in advance. Does nothing unless this process has the keys of all nodes.
     /// </summary>
     public void Anticipate(StorageNodeClients clients)
     {
-        if (!_job.Metadata.IsCompact)
+        if (!_job.Metadata.HasColumns || _committee.Members.Any(member => clients.For(member).Uploads.HasOutage))
             return;
         IEnumerable<IInProcessNode?> nodes = _committee.Members.Select(member => clients.For(member).FindInProcess());
         BlsSecretKey[] keys = [.. nodes.Select(node => node?.FindKey(_committee.Certifying)).OfType<BlsSecretKey>()];
@@ -118,19 +136,31 @@ internal sealed class UploadQuorum : IDisposable
             TimeSpan elapsed = _job.Time.GetElapsedTime(_startedAt);
             if (_quorumTime is not { } quorumTime || elapsed < quorumTime + timeout || elapsed < 2 * quorumTime)
                 return;
-            TimeoutException stall = new($"no progress for {(int)timeout.TotalSeconds} s");
-            for (int member = 0; member < _entries.Length; member++)
-            {
-                if (_entries[member].State is null or NodeUploadState.Unfinished && isIdle(member))
-                    _entries[member] = new Entry(NodeUploadState.Failed, stall, MayRecover: false, Failures: 1);
-            }
 
-            Review();
+            // An upload without a stall timeout gives up only on the nodes that it does not need.
+            bool hasEnough = IsEnough(_aggregator.Weight);
+            if (!hasEnough && _options.StallTimeout is null)
+                return;
+            bool isOverdue = hasEnough && elapsed > SlowNodeFactor * (quorumTime + timeout);
+            TimeoutException stall = new(isOverdue ? "too slow" : $"no progress for {(int)timeout.TotalSeconds} s");
+            FailUnfinished(stall, member => isOverdue || isIdle(member));
         }
     }
 
-    public InsufficientConfirmationsException CreateFailure() => _job.Metadata.IsCompact
-        ? InsufficientConfirmationsException.ForCompactBlob(_job.Metadata.BlobId, Results())
+    /// <summary>Stops waiting for the nodes that the certificate does not need. Returns whether the blob is certified.</summary>
+    public bool CertifyWithoutWaiting()
+    {
+        lock (_gate)
+        {
+            if (IsEnough(_aggregator.Weight))
+                FailUnfinished(new TimeoutException("too slow"), static _ => true);
+
+            return _certified.Task.IsCompletedSuccessfully;
+        }
+    }
+
+    public InsufficientConfirmationsException CreateFailure() => _job.Metadata.HasColumns
+        ? InsufficientConfirmationsException.ForColumnBlob(_job.Metadata, Results())
         : new InsufficientConfirmationsException(_job.Metadata.BlobId, _committee.Parameters.Shards, Results());
 
     public void Dispose() => _recovery.Dispose();
@@ -146,15 +176,37 @@ internal sealed class UploadQuorum : IDisposable
                 (member, i) => new NodeUploadResult(member, _entries[i].State ?? NodeUploadState.Unfinished, _entries[i].Failure))];
     }
 
-    private bool IsEnough(int weight) =>
-        _job.Metadata.IsCompact ? weight == _committee.Parameters.Shards : ShardWeights.IsQuorum(weight, _committee.Parameters.Shards);
+    private bool IsEnough(int weight) => weight >= _needed;
 
-    // The weight is checked again because the aggregator drops invalid signatures, and is satisfied if a quorum remains.
-    private ConfirmationCertificate? TryCertify() =>
-        IsEnough(_aggregator.Weight) && _aggregator.TryCertify() is { } certificate && IsEnough(_aggregator.Weight) ? certificate : null;
+    private void FailUnfinished(TimeoutException cause, Func<int, bool> isGivenUp)
+    {
+        for (int member = 0; member < _entries.Length; member++)
+        {
+            if (_entries[member].IsUnfinished && isGivenUp(member))
+                _entries[member] = new Entry(NodeUploadState.Failed, cause, MayRecover: false, Failures: 1);
+        }
+
+        Review();
+    }
+
+    private void TryCertify()
+    {
+        if (!IsEnough(_aggregator.Weight) || _entries.Where((entry, member) => entry.IsUnfinished && IsAwaited(member)).Any())
+            return;
+
+        // The weight is checked again because the aggregator drops invalid signatures, and is satisfied if a quorum remains.
+        if (_aggregator.TryCertify() is { } certificate && IsEnough(_aggregator.Weight))
+            Decide(() => _certified.TrySetResult(certificate));
+    }
 
     private void Review()
     {
+        if (!_certified.Task.IsCompleted)
+            TryCertify();
+        foreach (ushort rejected in _aggregator.Rejected)
+            _entries[rejected] = new Entry(
+                NodeUploadState.Failed, new InvalidMessageException("The confirmation's signature is wrong."),
+                MayRecover: false, Failures: 1);
         if (_certified.Task.IsCompleted)
             return;
         bool outOfReach = !IsEnough(Weight(entry => entry.State != NodeUploadState.Failed));
@@ -197,6 +249,8 @@ internal sealed class UploadQuorum : IDisposable
     // The state of one node. The default value represents a node that has not finished.
     private readonly record struct Entry(NodeUploadState? State, Exception? Failure, bool MayRecover, int Failures)
     {
+        public bool IsUnfinished => State is null or NodeUploadState.Unfinished;
+
         public bool MayConfirm => State != NodeUploadState.Failed || MayRecover;
 
         public bool IsStopped => Failure is NodeUnreachableException { Kind: UnreachableKind.Refused };

@@ -35,7 +35,7 @@ public sealed class ChallengeQuestion
     /// <summary>The challenged blobs (C in the specification), in ascending order of id.</summary>
     public ImmutableArray<ChallengedBlob> Blobs { get; }
 
-    /// <summary>The question about the round's compact blobs, which are not in <see cref="Blobs"/>, or null if there are none.</summary>
+    /// <summary>The question about the round's column blobs, which are not in <see cref="Blobs"/>, or null if there are none.</summary>
     internal CompactQuestion? Compact { get; init; }
 
     /// <summary>The total length in bytes of the values for any pair of shards.</summary>

@@ -11,15 +11,15 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Challenges;
 
-/// <summary>Asks each shard for a few symbols of the compact blobs that a round samples (compact 3). This type is immutable.</summary>
+/// <summary>Asks each shard for a few symbols of the column blobs that a round samples (compact 3). This type is immutable.</summary>
 /// <param name="Parameters">The network's parameters.</param>
 /// <param name="Seed">The seed of the round.</param>
-/// <param name="Blobs">The sampled compact blobs in ascending order. There must be at least one.</param>
+/// <param name="Blobs">The sampled column blobs in ascending order. There must be at least one.</param>
 internal sealed record CompactQuestion(RedStuffParameters Parameters, Bytes32 Seed, ImmutableArray<BlobId> Blobs)
 {
     public const int PicksPerShard = 12;
 
-    /// <summary>Returns the question, or null if the round samples no compact blob.</summary>
+    /// <summary>Returns the question, or null if the round samples no column blob.</summary>
     public static CompactQuestion? For(RedStuffParameters parameters, Bytes32 seed, ImmutableArray<BlobId> blobs) =>
         blobs.IsEmpty ? null : new CompactQuestion(parameters, seed, blobs);
 
@@ -90,7 +90,7 @@ internal readonly record struct SymbolPick(ShardIndex Shard, int Index, BlobId B
     }
 }
 
-/// <summary>The part of a compact blob's metadata that verifies single symbols. Its size does not grow with the blob.</summary>
+/// <summary>The part of a column blob's metadata that verifies single symbols. Its size does not grow with the blob.</summary>
 internal sealed class ColumnRoots(VerifiedBlobMetadata metadata)
 {
     private readonly CompactGeometry _geometry = metadata.Geometry;

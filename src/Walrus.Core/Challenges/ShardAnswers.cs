@@ -10,7 +10,7 @@ namespace Walrus.Core.Challenges;
 /// <param name="Answers">The hashes answer(s, 0) to answer(s, n − 1).</param>
 public sealed record ShardAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answers)
 {
-    /// <summary>The shard's symbols of compact blobs, or null if the round samples no such blob.</summary>
+    /// <summary>The shard's symbols of column blobs, or null if the round samples no such blob.</summary>
     internal CompactAnswer? Compact { get; init; }
 
     /// <summary>Gets the answer for another shard. It equals that shard's answer for this shard.</summary>

@@ -7,7 +7,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Compact;
 
-/// <summary>Computes the Merkle trees of a compact blob's columns.</summary>
+/// <summary>Computes the Merkle trees of a column blob's columns.</summary>
 internal static class CompactColumns
 {
     // The number of messages that the widest hasher takes at once.

@@ -7,7 +7,7 @@ using Walrus.Core.Merkle;
 namespace Walrus.Core.Compact;
 
 /// <summary>
-/// Encodes a compact blob in one pass. Each row is read, extended, hashed and written while it is in the CPU cache. Each thread has its own
+/// Encodes a column blob in one pass. Each row is read, extended, hashed and written while it is in the CPU cache. Each thread has its own
 /// instance.
 /// </summary>
 internal sealed unsafe class CompactEncoding : IUnitWorker, IDisposable

@@ -5,7 +5,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Compact;
 
-/// <summary>The rows, columns and sizes of a compact blob. The ledger charges by these sizes, so they must never change.</summary>
+/// <summary>The rows, columns and sizes of a column blob. The ledger charges by these sizes, so they must never change.</summary>
 internal readonly record struct CompactGeometry
 {
     /// <summary>The axis on which columns are sent and stored. Column c is the only sliver of pair c, and has the index c.</summary>
@@ -20,18 +20,22 @@ internal readonly record struct CompactGeometry
     private const int MetadataHeaderLength = 2 + sizeof(ulong);
 
     /// <exception cref="BlobTooLargeException">The blob exceeds the maximum size for this number of shards.</exception>
-    public CompactGeometry(RedStuffParameters parameters, long blobSize)
+    public CompactGeometry(RedStuffParameters parameters, long blobSize, EncodingType type)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(blobSize);
         if (blobSize > parameters.MaxBlobSize)
             throw new BlobTooLargeException(blobSize, parameters.MaxBlobSize, parameters.Shards);
+        Type = type;
         BlobSize = blobSize;
         Columns = parameters.Shards;
-        SourceColumns = parameters.SecondarySymbols;
+        SourceColumns = parameters.ShardsToRead(type);
         long length = Math.Max(blobSize, 1);
         Rows = DivideRoundingUp(length, SourceColumns * MaxSymbolSize);
         SymbolSize = 2 * DivideRoundingUp(length, 2 * Rows * SourceColumns);
     }
+
+    /// <summary>The encoding, which is compact or balanced. The two differ only in <see cref="SourceColumns"/>.</summary>
+    public EncodingType Type { get; }
 
     public long BlobSize { get; }
 

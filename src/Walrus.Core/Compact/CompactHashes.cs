@@ -6,7 +6,7 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Core.Compact;
 
-/// <summary>Builds a compact blob's metadata from the leaves of blocks of rows, which several threads may add in any order.</summary>
+/// <summary>Builds a column blob's metadata from the leaves of blocks of rows, which several threads may add in any order.</summary>
 internal sealed class CompactHashes(CompactGeometry geometry) : IDisposable
 {
     public const int BlockRows = RowForest.BlockColumns;
@@ -30,7 +30,7 @@ internal sealed class CompactHashes(CompactGeometry geometry) : IDisposable
     {
         Bytes32[] roots = new Bytes32[geometry.Columns];
         Digests.Read(_columnTrees.Roots(options), roots);
-        return new BlobMetadata((ulong)geometry.BlobSize, [.. roots], [.. _rowHashes]);
+        return new BlobMetadata(geometry.Type, (ulong)geometry.BlobSize, [.. roots], [.. _rowHashes]);
     }
 
     public void Dispose() => _columnTrees.Dispose();

@@ -6,7 +6,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Core.Compact;
 
-/// <summary>Decodes a compact blob from whole columns and encodes it again, one row at a time.</summary>
+/// <summary>Decodes a column blob from whole columns and encodes it again, one row at a time.</summary>
 internal static class CompactRepair
 {
     /// <summary>
@@ -33,7 +33,8 @@ internal static class CompactRepair
         EncodingOptions? options = null)
     {
         DecodedRows source = new(new ColumnSet(metadata.Geometry, columns, metadata.Geometry.Rows));
-        return new BlobEncoder(metadata.Parameters).EncodeCompact(source, wanted, sink, options).BlobId == metadata.BlobId;
+        BlobEncoder encoder = new(metadata.Parameters) { EncodingType = metadata.EncodingType };
+        return encoder.EncodeColumns(source, wanted, sink, options).BlobId == metadata.BlobId;
     }
 
     /// <summary>Decodes each row when the encoder reads it. The encoder reads one row at a time, from its start.</summary>

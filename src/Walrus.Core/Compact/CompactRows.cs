@@ -8,7 +8,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Compact;
 
 /// <summary>
-/// Decodes and verifies consecutive rows of a compact blob. A piece is a <see cref="Sliver"/> that has a column's index, and only that
+/// Decodes and verifies consecutive rows of a column blob. A piece is a <see cref="Sliver"/> that has a column's index, and only that
 /// column's symbols of these rows. Rows are always whole, so the last one includes its padding.
 /// </summary>
 internal static class CompactRows

@@ -6,7 +6,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>
-/// Reconstructs a blob from verified slivers of one axis: any k1 primary slivers or any k2 secondary slivers. A compact blob needs any
+/// Reconstructs a blob from verified slivers of one axis: any k1 primary slivers or any k2 secondary slivers. A column blob needs any
 /// k2 columns, and its rows are always verified, because their hashes define its content. This type is thread-safe.
 /// </summary>
 public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
@@ -29,7 +29,7 @@ public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
         if (target.Length != metadata.UnencodedLength)
             throw new ArgumentException($"The blob has {metadata.UnencodedLength} bytes, the target {target.Length}.", nameof(target));
         Sliver[] chosen = Choose(slivers);
-        if (metadata.IsCompact)
+        if (metadata.HasColumns)
         {
             CompactRows.DecodeBlob(metadata, chosen, target, options);
             if (check == ConsistencyCheck.Strict)
@@ -67,7 +67,7 @@ public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
         }
 
         Axis axis = slivers.Count == 0 ? Axis.Primary : slivers.First().Axis;
-        int required = metadata.IsCompact ? metadata.Geometry.SourceColumns : metadata.Parameters.SymbolsPerSliver(axis.Orthogonal());
+        int required = metadata.HasColumns ? metadata.Geometry.SourceColumns : metadata.Parameters.SymbolsPerSliver(axis.Orthogonal());
         Sliver[] distinct = [.. slivers.DistinctBy(sliver => sliver.Index).OrderBy(sliver => sliver.Index).Take(required)];
         return distinct.Length == required ? distinct : throw new NotEnoughSliversException(distinct.Length, required);
     }

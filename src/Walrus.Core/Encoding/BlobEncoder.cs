@@ -15,7 +15,7 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     /// <summary>The network's parameters.</summary>
     public RedStuffParameters Parameters => parameters;
 
-    /// <summary>The encoding, which is RS2 by default. A compact blob has only primary slivers, which are its columns.</summary>
+    /// <summary>The encoding, which is RS2 by default. A compact or balanced blob has only primary slivers, its columns.</summary>
     public EncodingType EncodingType
     {
         get;
@@ -33,8 +33,8 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
     public VerifiedBlobMetadata ComputeMetadata(IBlobSource source, EncodingOptions? options = null)
     {
-        if (EncodingType == EncodingType.Compact)
-            return EncodeCompact(source, pairs: null, sink: null, options);
+        if (EncodingType.HasColumns())
+            return EncodeColumns(source, pairs: null, sink: null, options);
         BlobMatrix matrix = new(parameters, source);
         return EncodeAndHash(matrix, SliverOutput.None(matrix), options ?? EncodingOptions.Default);
     }
@@ -44,8 +44,8 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     /// <exception cref="OperationCanceledException">The operation was cancelled.</exception>
     public VerifiedBlobMetadata Encode(IBlobSource source, ISliverSink sink, EncodingOptions? options = null)
     {
-        if (EncodingType == EncodingType.Compact)
-            return EncodeCompact(source, pairs: null, sink, options);
+        if (EncodingType.HasColumns())
+            return EncodeColumns(source, pairs: null, sink, options);
         BlobMatrix matrix = new(parameters, source);
         return EncodeAndHash(matrix, SliverOutput.All(matrix, sink), options ?? EncodingOptions.Default);
     }
@@ -59,9 +59,9 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
     public void EncodeSlivers(IBlobSource source, IEnumerable<SliverPairIndex> pairs, ISliverSink sink, EncodingOptions? options = null)
     {
         options ??= EncodingOptions.Default;
-        if (EncodingType == EncodingType.Compact)
+        if (EncodingType.HasColumns())
         {
-            CompactGeometry geometry = new(parameters, source.Length);
+            CompactGeometry geometry = new(parameters, source.Length, EncodingType);
             CompactEncoding.Run(geometry, source, SliverOutput.OfColumns(parameters, geometry.ColumnLength, pairs, sink), null, options);
             return;
         }
@@ -73,12 +73,12 @@ public sealed class BlobEncoder(RedStuffParameters parameters)
             new ColumnPass(matrix, parity: null, hashes: null, output), options);
     }
 
-    /// <summary>Computes a compact blob's metadata, and writes the columns of the given pairs, or all if that is null.</summary>
-    internal VerifiedBlobMetadata EncodeCompact(
+    /// <summary>Computes a column blob's metadata, and writes the columns of the given pairs, or all if that is null.</summary>
+    internal VerifiedBlobMetadata EncodeColumns(
         IBlobSource source, IEnumerable<SliverPairIndex>? pairs, ISliverSink? sink, EncodingOptions? options)
     {
         options ??= EncodingOptions.Default;
-        CompactGeometry geometry = new(parameters, source.Length);
+        CompactGeometry geometry = new(parameters, source.Length, EncodingType);
         using CompactHashes hashes = new(geometry);
         CompactEncoding.Run(geometry, source, SliverOutput.OfColumns(parameters, geometry.ColumnLength, pairs, sink), hashes, options);
         return VerifiedBlobMetadata.FromEncoding(hashes.ToMetadata(options), parameters);

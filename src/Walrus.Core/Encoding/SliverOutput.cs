@@ -41,7 +41,7 @@ internal sealed class SliverOutput
     public static SliverOutput Of(BlobMatrix matrix, IEnumerable<SliverPairIndex> pairs, ISliverSink sink) =>
         new(matrix, sink, Select(matrix.Parameters, pairs));
 
-    /// <summary>Creates an output that writes a compact blob's columns: those of the given pairs, or all if that is null.</summary>
+    /// <summary>Creates an output that writes a column blob's columns: those of the given pairs, or all if that is null.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A pair index is out of range.</exception>
     public static SliverOutput OfColumns(
         RedStuffParameters parameters, int length, IEnumerable<SliverPairIndex>? pairs, ISliverSink? sink) =>

@@ -13,4 +13,10 @@ public enum EncodingType : byte
     /// survives the loss of fewer than a third of the shards. Other implementations of Walrus do not support it.
     /// </summary>
     Compact = 64,
+
+    /// <summary>
+    /// The code of <see cref="Compact"/> with more redundancy. It stores about 2.1 bytes for each byte, and survives the loss of half of
+    /// the shards. About four fifths of the shards must confirm such a blob. Other implementations of Walrus do not support it.
+    /// </summary>
+    Balanced = 65,
 }

@@ -5,6 +5,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
+using Walrus.Core.Parameters;
 
 namespace Walrus.Core.Metadata;
 
@@ -31,10 +32,10 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         Pairs = pairs;
     }
 
-    /// <summary>Creates the metadata of a compact blob.</summary>
-    internal BlobMetadata(ulong unencodedLength, ImmutableArray<Bytes32> columnRoots, ImmutableArray<Bytes32> rowHashes)
+    /// <summary>Creates the metadata of a column blob.</summary>
+    internal BlobMetadata(EncodingType type, ulong unencodedLength, ImmutableArray<Bytes32> columnRoots, ImmutableArray<Bytes32> rowHashes)
     {
-        EncodingType = EncodingType.Compact;
+        EncodingType = type;
         UnencodedLength = unencodedLength;
         ColumnRoots = columnRoots;
         RowHashes = rowHashes;
@@ -47,23 +48,23 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
     public ulong UnencodedLength { get; }
 
     /// <summary>
-    /// The sliver roots. Entry p holds the roots of primary sliver p and secondary sliver n - 1 - p. A compact blob has no entries.
+    /// The sliver roots. Entry p holds the roots of primary sliver p and secondary sliver n - 1 - p. Only RS2 has entries.
     /// </summary>
     public ImmutableArray<SliverPairMetadata> Pairs { get; } = [];
 
-    /// <summary>The Merkle root of each column of a compact blob.</summary>
+    /// <summary>The Merkle root of each column of a column blob.</summary>
     internal ImmutableArray<Bytes32> ColumnRoots { get; } = [];
 
-    /// <summary>The hash of each row of a compact blob.</summary>
+    /// <summary>The hash of each row of a column blob.</summary>
     internal ImmutableArray<Bytes32> RowHashes { get; } = [];
 
     /// <summary>The number of shards for which the blob was encoded.</summary>
-    internal int Shards => EncodingType == EncodingType.Compact ? ColumnRoots.Length : Pairs.Length;
+    internal int Shards => EncodingType.HasColumns() ? ColumnRoots.Length : Pairs.Length;
 
-    /// <summary>Computes the root of the Merkle tree over the sliver pairs, or over a compact blob's columns and rows.</summary>
+    /// <summary>Computes the root of the Merkle tree over the sliver pairs, or over a column blob's columns and rows.</summary>
     public Bytes32 ComputeRoot()
     {
-        if (EncodingType == EncodingType.Compact)
+        if (EncodingType.HasColumns())
         {
             byte[] hashes = new byte[(ColumnRoots.Length + RowHashes.Length) * Bytes32.Length];
             Digests.Write(ColumnRoots.AsSpan(), hashes);
@@ -95,7 +96,7 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         writer.Uleb(Version1);
         writer.Uleb((uint)EncodingType);
         writer.U64(UnencodedLength);
-        if (EncodingType == EncodingType.Compact)
+        if (EncodingType.HasColumns())
         {
             WriteHashes(writer, ColumnRoots);
             WriteHashes(writer, RowHashes);
@@ -113,8 +114,8 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         if (version != Version1)
             throw new BcsException($"{version} is not a known version of blob metadata.");
         int encodingType = reader.Uleb();
-        if (encodingType == (int)EncodingType.Compact)
-            return new BlobMetadata(reader.U64(), ReadHashes(ref reader), ReadHashes(ref reader));
+        if (encodingType is (int)EncodingType.Compact or (int)EncodingType.Balanced)
+            return new BlobMetadata((EncodingType)encodingType, reader.U64(), ReadHashes(ref reader), ReadHashes(ref reader));
         if (encodingType != (int)EncodingType.RS2)
             throw new BcsException($"{encodingType} is not a supported encoding type.");
         ulong unencodedLength = reader.U64();
@@ -137,6 +138,6 @@ public sealed class BlobMetadata : IBcs<BlobMetadata>
         Bytes32[] hashes = reader.Vector(static (ref BcsReader r) => r.Bytes32(), Bytes32.Length);
         return hashes.Length > 0
             ? ImmutableCollectionsMarshal.AsImmutableArray(hashes)
-            : throw new BcsException("The metadata of a compact blob must have at least one column and one row.");
+            : throw new BcsException("The metadata of a compact or balanced blob must have at least one column and one row.");
     }
 }

@@ -18,7 +18,7 @@ public sealed class VerifiedBlobMetadata
         BlobId = blobId;
         Metadata = metadata;
         Parameters = parameters;
-        _geometry = IsCompact ? new CompactGeometry(parameters, UnencodedLength) : null;
+        _geometry = HasColumns ? new CompactGeometry(parameters, UnencodedLength, EncodingType) : null;
         SymbolSize = _geometry?.SymbolSize ?? parameters.SymbolSize(UnencodedLength);
     }
 
@@ -40,27 +40,27 @@ public sealed class VerifiedBlobMetadata
     /// <summary>The blob's encoding.</summary>
     public EncodingType EncodingType => Metadata.EncodingType;
 
-    internal bool IsCompact => EncodingType == EncodingType.Compact;
+    internal bool HasColumns => EncodingType.HasColumns();
 
     /// <summary>The axes on which each shard holds a sliver of the blob.</summary>
     internal ImmutableArray<Axis> Axes => EncodingType.Axes();
 
-    /// <exception cref="InvalidOperationException">The blob is not compact.</exception>
-    internal CompactGeometry Geometry => _geometry ?? throw new InvalidOperationException($"Blob {BlobId} is not compact.");
+    /// <exception cref="InvalidOperationException">The blob has no columns.</exception>
+    internal CompactGeometry Geometry => _geometry ?? throw new InvalidOperationException($"Blob {BlobId} has no columns.");
 
     /// <summary>
-    /// Returns the length in bytes of the data of each sliver on <paramref name="axis"/>. A compact blob's columns are its primary slivers,
+    /// Returns the length in bytes of the data of each sliver on <paramref name="axis"/>. A column blob's columns are its primary slivers,
     /// and the length of its secondary slivers is 0, because it has none.
     /// </summary>
     public int SliverLength(Axis axis) => _geometry?.SliverLength(axis) ?? Parameters.SymbolsPerSliver(axis) * SymbolSize;
 
     /// <summary>Returns the Merkle root of an expanded sliver.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such sliver.</exception>
-    /// <exception cref="InvalidOperationException">The blob is compact, so its slivers cannot be expanded.</exception>
+    /// <exception cref="InvalidOperationException">The blob is compact or balanced, so its slivers cannot be expanded.</exception>
     public Bytes32 RootOf(SliverIndex sliver, Axis axis)
     {
-        if (IsCompact)
-            throw new InvalidOperationException($"Blob {BlobId} is compact, and this operation needs the encoding RS2.");
+        if (HasColumns)
+            throw new InvalidOperationException($"Blob {BlobId} is {EncodingType.ToName()}, and this operation needs the encoding RS2.");
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(sliver.Value, Parameters.Shards);
         return Metadata.Pairs[Parameters.PairOf(sliver, axis).Value].Root(axis);
     }
@@ -99,9 +99,9 @@ public sealed class VerifiedBlobMetadata
                 $"The metadata names {metadata.UnencodedLength} bytes; {parameters.Shards} shards hold at most {parameters.MaxBlobSize}.");
         }
 
-        if (metadata.EncodingType != EncodingType.Compact)
+        if (!metadata.EncodingType.HasColumns())
             return;
-        int rows = new CompactGeometry(parameters, (long)metadata.UnencodedLength).Rows;
+        int rows = new CompactGeometry(parameters, (long)metadata.UnencodedLength, metadata.EncodingType).Rows;
         if (metadata.RowHashes.Length != rows)
         {
             throw new InvalidMetadataException(

@@ -19,8 +19,8 @@ public sealed class QuiltReader
     public QuiltReader(VerifiedBlobMetadata metadata)
     {
         _quilt = metadata.BlobId;
-        if (metadata.IsCompact)
-            throw new InvalidQuiltException($"Blob {_quilt} is not a quilt: it is compact, and quilts need the RS2 encoding.");
+        if (metadata.HasColumns)
+            throw new InvalidQuiltException($"Blob {_quilt} is {metadata.EncodingType.ToName()}, and quilts need the RS2 encoding.");
         _geometry = new QuiltGeometry(metadata.Parameters, metadata.SymbolSize);
         if (metadata.UnencodedLength != _geometry.Length)
             throw new InvalidQuiltException(

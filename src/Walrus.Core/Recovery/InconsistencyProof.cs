@@ -40,8 +40,9 @@ public sealed class InconsistencyProof
     /// <exception cref="InvalidSymbolException">A symbol does not belong to the blob.</exception>
     public void Verify(VerifiedBlobMetadata metadata)
     {
-        if (metadata.IsCompact)
-            throw new InvalidInconsistencyProofException($"Blob {metadata.BlobId} is compact, and this proof applies only to RS2.");
+        if (metadata.HasColumns)
+            throw new InvalidInconsistencyProofException(
+                $"Blob {metadata.BlobId} is {metadata.EncodingType.ToName()}, and this proof applies only to RS2.");
         int required = metadata.Parameters.SymbolsPerSliver(Axis);
         if (Target.Value >= metadata.Parameters.Shards)
             throw new InvalidInconsistencyProofException($"There is no {Axis} sliver {Target}.");

@@ -34,7 +34,7 @@ public static class SymbolVerifier
             return SymbolFault.IndexOutOfRange;
         if (symbol.Symbol.Data.Length != metadata.SymbolSize)
             return SymbolFault.WrongLength;
-        if (metadata.IsCompact)
+        if (metadata.HasColumns)
             return SymbolFault.InvalidProof;
         Bytes32 root = metadata.RootOf(symbol.SourceIndex, symbol.SourceAxis);
         return symbol.Proof.Verify(root, symbol.Symbol.Data.Span, symbol.TargetIndex.Value, shards) ? null : SymbolFault.InvalidProof;

@@ -57,13 +57,13 @@ public static class SliverVerifier
             checks.Add((i, distinct.Count - 1));
         }
 
-        Bytes32[] roots = metadata.IsCompact
+        Bytes32[] roots = metadata.HasColumns
             ? CompactColumns.RootsOf(metadata.Geometry, distinct, options)
             : SliverRoots.Compute(metadata.Parameters, axis, metadata.SymbolSize, distinct.Count, new SliverLines([.. distinct]), options);
         foreach ((int sliver, int root) in checks)
         {
             SliverIndex index = slivers[sliver].Index;
-            Bytes32 expected = metadata.IsCompact ? metadata.Metadata.ColumnRoots[index.Value] : metadata.RootOf(index, axis);
+            Bytes32 expected = metadata.HasColumns ? metadata.Metadata.ColumnRoots[index.Value] : metadata.RootOf(index, axis);
             if (roots[root] != expected)
                 faults[sliver] = SliverFault.RootMismatch;
         }

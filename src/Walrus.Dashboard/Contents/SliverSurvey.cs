@@ -14,7 +14,7 @@ namespace Walrus.Dashboard.Contents;
 /// <summary>The slivers of a blob that one node holds.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Name">The node's name.</param>
-/// <param name="Shards">The node's shards, each of which should hold a pair of slivers, or one column of a compact blob.</param>
+/// <param name="Shards">The node's shards, each of which should hold a pair of slivers, or one column of a column blob.</param>
 /// <param name="Present">The shards that have all their slivers, or null if the node does not respond.</param>
 public sealed record NodeSlivers(ObjectId Node, string Name, ImmutableArray<int> Shards, ImmutableArray<int>? Present);
 
@@ -51,10 +51,10 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
         await again.WaitAsync(cancellation);
     }
 
-    internal bool IsCompact(BlobId blob) => replica.Read(machine => machine.IsCompact(blob));
+    internal bool HasColumns(BlobId blob) => replica.Read(machine => machine.HasColumns(blob));
 
     internal int ShardsToRead(BlobId blob) =>
-        replica.Read(machine => StoredEncodings.ShardsToRead(machine.Genesis.Shards, machine.IsCompact(blob)));
+        replica.Read(machine => StoredEncodings.ShardsToRead(machine.Genesis.Shards, machine.EncodingOf(blob)));
 
     private static BlobPersistence? PersistenceOf(BlobInfo info) => info.PermanentTotal is not null
         ? new BlobPersistence(null)
@@ -93,14 +93,14 @@ public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees commit
     private async Task<ImmutableArray<int>?> FindAsync(
         StorageNodeClient client, CommitteeSnapshot committee, CommitteeMember member, BlobId blob, CancellationToken cancellationToken)
     {
-        bool isCompact = IsCompact(blob);
+        bool hasColumns = HasColumns(blob);
         bool[] isPresent = new bool[member.Shards.Length];
         ParallelOptions limits = new() { MaxDegreeOfParallelism = QuestionsAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, isPresent.Length, limits, async (index, token) =>
         {
             SliverPairIndex pair = committee.Parameters.PairOf(member.Shards[index], blob);
             isPresent[index] = await client.GetSliverStatusAsync(blob, pair, Axis.Primary, token) == StoredStatus.Stored
-                && (isCompact || await client.GetSliverStatusAsync(blob, pair, Axis.Secondary, token) == StoredStatus.Stored);
+                && (hasColumns || await client.GetSliverStatusAsync(blob, pair, Axis.Secondary, token) == StoredStatus.Stored);
         });
         return [.. member.Shards.Where((_, index) => isPresent[index]).Select(static shard => (int)shard.Value)];
     }

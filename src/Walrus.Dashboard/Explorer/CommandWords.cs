@@ -50,8 +50,9 @@ public static class CommandWords
 
     private static Phrase? OfBlob(Command command) => command switch
     {
-        RegisterBlob { EncodingType: (byte)EncodingType.Compact } c =>
-            $"registers {(c.Deletable ? "deletable " : "")}compact blob {c.BlobId} of {Words.Bytes(c.Size)}",
+        RegisterBlob { EncodingType: (byte)EncodingType.Compact or (byte)EncodingType.Balanced } c =>
+            $"registers {(c.Deletable ? "deletable " : "")}{((EncodingType)c.EncodingType).ToName()} blob {c.BlobId} "
+            + $"of {Words.Bytes(c.Size)}",
         RegisterBlob c => $"registers {(c.Deletable ? "deletable " : "")}blob {c.BlobId} of {Words.Bytes(c.Size)}",
         CertifyBlob c => $"certifies blob object {c.Blob}",
         ExtendBlob c => $"extends blob object {c.Blob} by {Words.Count(c.Epochs, "epoch")}",

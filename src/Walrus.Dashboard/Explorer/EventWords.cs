@@ -18,8 +18,8 @@ public static class EventWords
 
     private static Phrase? OfBlob(EventBody body) => body switch
     {
-        BlobRegistered { EncodingType: (byte)EncodingType.Compact } e =>
-            $"Compact blob {e.BlobId} of {Words.Bytes(e.Size)} was registered until epoch {e.EndEpoch}.",
+        BlobRegistered { EncodingType: (byte)EncodingType.Compact or (byte)EncodingType.Balanced } e =>
+            $"{((EncodingType)e.EncodingType).ToTitle()} blob {e.BlobId} of {Words.Bytes(e.Size)} was registered until epoch {e.EndEpoch}.",
         BlobRegistered e => $"Blob {e.BlobId} of {Words.Bytes(e.Size)} was registered until epoch {e.EndEpoch}.",
         BlobCertified { IsExtension: true } e => $"Blob {e.BlobId} was extended until epoch {e.EndEpoch}.",
         BlobCertified e => $"Blob {e.BlobId} was certified until epoch {e.EndEpoch}.",

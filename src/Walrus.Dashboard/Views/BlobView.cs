@@ -20,7 +20,7 @@ public sealed record BlobView(
     /// <summary>The name and type of the original file, from the blob's attributes.</summary>
     public FileLabel Label { get; init; } = new(Name: null, Type: null);
 
-    internal bool IsCompact { get; init; }
+    internal EncodingType Encoding { get; init; } = EncodingType.RS2;
 
     /// <summary>Whether the blob can be read.</summary>
     public bool IsReadable => Certified is not null;
@@ -35,7 +35,10 @@ public sealed record BlobView(
         (Level level, string state) = info switch
         {
             { Invalid: not null } => (Level.Alarm, "Invalid: the blob was encoded incorrectly and cannot be read."),
-            { IsCompact: true } when isCertified => (Level.Good, "Certified: every node has stored its part of this compact blob."),
+            { EncodingType: EncodingType.Compact } when isCertified =>
+                (Level.Good, "Certified: every node has stored its part of this compact blob."),
+            { EncodingType: EncodingType.Balanced } when isCertified =>
+                (Level.Good, "Certified: enough nodes have stored their part of this balanced blob."),
             _ when isCertified => (Level.Good, "Certified: a quorum of the nodes has stored it."),
             _ when machine.IsRegistered(id) => (Level.Notice, "Pending: the blob is paid for, but not certified yet."),
             _ => (Level.Unknown, "Expired, or blocked by a deny list."),
@@ -50,7 +53,7 @@ public sealed record BlobView(
             isCertified ? info.InitialCertifiedEpoch?.Value : null,
             machine.FindEnd(id)?.Value)
         {
-            IsCompact = info.IsCompact,
+            Encoding = info.EncodingType,
             Label = FileLabel.Of(objects.Select(static item => item.Attributes)),
         };
     }

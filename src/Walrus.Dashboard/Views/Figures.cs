@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
 
 namespace Walrus.Dashboard.Views;
@@ -47,8 +48,8 @@ public static class Figures
             return stored;
         return stored with
         {
-            Note = room.CompactBytes is { } compact
-                ? $"about {Words.Bytes(room.FullBytes)} more fits, or {Words.Bytes(compact)} if compact"
+            Note = room.For(moment.CheapEncoding) is { } cheaper
+                ? $"about {Words.Bytes(room.FullBytes)} more fits, or {Words.Bytes(cheaper)} if {moment.CheapEncoding.ToName()}"
                 : $"about {Words.Bytes(room.FullBytes)} more fits",
             Exact = $"{StoredHelp}. There is room for about {room.Describe(static bytes => Words.Bytes(bytes))}.",
         };

@@ -1,4 +1,5 @@
 using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Dashboard.Watching;
 using Walrus.Grains.Health;
@@ -58,8 +59,8 @@ public sealed record NetworkHealth(
     /// <summary>The number of shards that are reachable and hold their data.</summary>
     internal int Held => Answering - Incomplete;
 
-    /// <summary>The number of shards that a full blob needs. It is less than <see cref="ToRead"/> if there are compact blobs.</summary>
-    internal int ToReadFull => StoredEncodings.ShardsToRead(Shards, isCompact: false);
+    /// <summary>The number of shards that a full blob needs. It is less than <see cref="ToRead"/> if there are other blobs.</summary>
+    internal int ToReadFull => StoredEncodings.ShardsToRead(Shards, EncodingType.RS2);
 
     /// <summary>Evaluates the network's health from the nodes' data and from the resources that are running out.</summary>
     public static NetworkHealth Of(NetworkMoment moment)
@@ -68,14 +69,14 @@ public sealed record NetworkHealth(
         int shards = moment.Ledger.Genesis.Shards;
         IReadOnlyList<CommitteeMember> members = moment.Ledger.Current.Members;
         int toWrite = ShardWeights.MinCorrect(shards);
-        int toRead = StoredEncodings.ShardsToRead(shards, moment.Ledger.HasCompactBlobs);
+        int toRead = StoredEncodings.ShardsToRead(shards, moment.Ledger.Weakest);
         NetworkHealth health =
             new(Level.Unknown, "Checking the nodes", "This takes a few seconds.", shards, shards, toRead, toWrite, members.Count);
         if (moment.Outdated is { } outdated)
             return health with { Level = Level.Warning, Headline = "This server cannot tell yet", Sentence = outdated };
         if (moment.Nodes is null)
             return health;
-        Margin margin = new([.. members.Select(member => Describe(member, moment))], shards, moment.Ledger.HasCompactBlobs, moment.Layout);
+        Margin margin = new([.. members.Select(member => Describe(member, moment))], shards, moment.Ledger.Weakest, moment.Layout);
         int away = margin.Members.Count(static member => !member.Responds);
         int answering = margin.CountShards(static member => member.Responds);
         health = health with
@@ -90,7 +91,7 @@ public sealed record NetworkHealth(
         string nodes = away == 0
             ? $"All {members.Count} nodes {(health.Impaired == 0 ? "are up" : "respond")}."
             : $"{away} of {members.Count} nodes {(away == 1 ? "is" : "are")} down.";
-        string sentence = $"{nodes} {DescribeIncomplete(members, moment)}{DescribeImpaired(margin)}{Describe(health)}";
+        string sentence = $"{nodes} {DescribeIncomplete(members, moment)}{DescribeImpaired(margin)}{Describe(health, margin.Weakest)}";
         (Level level, string headline) = Judge(health, margin, moment);
         if (level != Level.Alarm && health.WritesAreSafe && moment.MissedChallenge is { } missed)
             return health with { Level = Level.Warning, Headline = "Storage is not proven", Sentence = $"{sentence} {missed}" };
@@ -108,7 +109,7 @@ public sealed record NetworkHealth(
         if (health.Answering < health.ToReadFull)
             return (Level.Alarm, "Data is unavailable until more nodes are up");
         if (health.Answering < health.ToRead)
-            return (Level.Alarm, "Compact blobs are unavailable until more nodes are up");
+            return (Level.Alarm, $"{margin.Weakest.ToTitle()} blobs are unavailable until more nodes are up");
         if (!health.ReadsAreSafe)
             return (Level.Alarm, "Some data may be lost");
         if (margin.IsExhausted || (margin.IsLow && health.Incomplete > 0))
@@ -147,11 +148,11 @@ public sealed record NetworkHealth(
         where member.Problems.Length > 0
         select $"{member.Name} counts as failed ({NodeHandicaps.Describe(member.Problems)}). ");
 
-    private static string Describe(NetworkHealth health) => (health.ReadsAreSafe, health.WritesAreSafe) switch
+    private static string Describe(NetworkHealth health, EncodingType weakest) => (health.ReadsAreSafe, health.WritesAreSafe) switch
     {
         (true, true) => "Reads and writes work.",
         (true, false) => "Only reads work.",
-        (false, true) when health.Held >= health.ToReadFull => "Reads of compact blobs may fail.",
+        (false, true) when health.Held >= health.ToReadFull => $"Reads of {weakest.ToName()} blobs may fail.",
         (false, false) when health.Held >= health.ToReadFull => "Only reads of full blobs work.",
         (false, true) => "Reads may fail.",
         _ => "Reads and writes fail.",

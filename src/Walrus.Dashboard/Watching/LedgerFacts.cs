@@ -68,7 +68,10 @@ public sealed record LedgerFacts
     /// <summary>The number of certified blobs.</summary>
     public long Blobs { get; init; }
 
-    internal bool HasCompactBlobs { get; init; }
+    /// <summary>The encoding in use that needs the most shards for a read.</summary>
+    internal EncodingType Weakest { get; init; } = EncodingType.RS2;
+
+    internal bool HasBalancedBlobs { get; init; }
 
     /// <summary>Whether this network lets a failing node keep its shards until other nodes can safely take them over.</summary>
     internal bool KeepsShards { get; init; }
@@ -136,7 +139,8 @@ public sealed record LedgerFacts
             // Until the next committee is chosen, every certified blob will be eligible.
             Eligible = machine.Challenge.SelectionPosition is null ? (ulong)machine.CertifiedCount : machine.EligibleBlobs,
             Blobs = machine.CertifiedCount,
-            HasCompactBlobs = machine.HasCompactBlobs(),
+            Weakest = machine.WeakestEncoding(),
+            HasBalancedBlobs = machine.CertifiedTotals(EncodingType.Balanced).Blobs > 0,
             KeepsShards = KeepingRules.Apply(machine.State),
             Standings = FindStandings(machine),
             Capacity = machine.TotalCapacity,

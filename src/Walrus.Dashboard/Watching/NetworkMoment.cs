@@ -76,12 +76,15 @@ public sealed record NetworkMoment
     /// <summary>The last epoch that has ended, or null if there is none or its events are not kept.</summary>
     internal EpochReportBody? LastEpoch { get; init; }
 
+    /// <summary>The encoding whose room is shown beside that of full blobs.</summary>
+    internal EncodingType CheapEncoding => Ledger.HasBalancedBlobs ? EncodingType.Balanced : EncodingType.Compact;
+
     /// <summary>
-    /// Whether compact buckets get full blobs for now. While a disk is out of service, the status reports no room for compact blobs,
-    /// although uploads continue.
+    /// Whether buckets of this encoding get full blobs for now. While too many disks are out of service, the status reports no room for
+    /// them, although uploads continue. A fallback of compact buckets says nothing about balanced ones.
     /// </summary>
-    internal bool IsCompactPaused =>
-        Problems.Contains("s3_compact_fallback") || (Layout.HasDiskOut && Room is { FullBytes.Value: > 0, CompactBytes.Value: 0 });
+    internal bool IsPaused(EncodingType type) => (type == EncodingType.Compact && Problems.Contains("s3_compact_fallback"))
+        || (Layout.HasDiskOut && Room is { FullBytes.Value: > 0 } && Room.For(type) is { Value: 0 });
 
     /// <summary>
     /// Whether the server has both S3 and <c>--disks</c>. If so, the overview shows disks and buckets instead of figures.

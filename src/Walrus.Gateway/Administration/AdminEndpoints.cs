@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Committees;
 using Walrus.Client.Http;
 using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Health;
@@ -52,7 +53,7 @@ internal sealed class AdminEndpoints(
         && token.Matches(given.Parameter ?? "");
 
     /// <summary>
-    /// Drains a node. Unless the request is forced, it is rejected if uploads would no longer reach a quorum, or if compact blobs could
+    /// Drains a node. Unless the request is forced, it is rejected if uploads would no longer reach a quorum, or if column blobs could
     /// become unreadable.
     /// </summary>
     private async Task DrainAsync(HttpContext http)
@@ -72,7 +73,7 @@ internal sealed class AdminEndpoints(
             return;
         }
 
-        if (guarded is not null && await FindCompactRiskAsync(guarded.Name, http.RequestAborted) is { } risk)
+        if (guarded is not null && await FindReadRiskAsync(guarded.Name, http.RequestAborted) is { } risk)
         {
             await http.ErrorAsync(ErrorStatus.FailedPrecondition, "COMPACT_BLOBS_AT_RISK", risk);
             return;
@@ -82,9 +83,10 @@ internal sealed class AdminEndpoints(
     }
 
     /// <summary>Checks the other members' data. A node that is healing accepts uploads, but cannot serve older blobs yet.</summary>
-    private async Task<string?> FindCompactRiskAsync(string leaving, CancellationToken cancellationToken)
+    private async Task<string?> FindReadRiskAsync(string leaving, CancellationToken cancellationToken)
     {
-        if (!replica.Read(StoredEncodings.HasCompactBlobs))
+        EncodingType weakest = replica.Read(StoredEncodings.WeakestEncoding);
+        if (weakest == EncodingType.RS2)
             return null;
         CommitteeMember[] others = [.. committees.Current.Members.Where(member => member.Name != leaving)];
         ProbeResult[] results = await probe.QueryAsync(_ => others.Select(static member => member.NodeId), cancellationToken);
@@ -92,7 +94,8 @@ internal sealed class AdminEndpoints(
         int needed = replica.Read(static machine => machine.ShardsToRead());
         return held >= needed
             ? null
-            : $"only {held} other shards hold their data, and compact blobs need {needed}; wait for the repairs, or add ?force=true";
+            : $"only {held} other shards hold their data, and {weakest.ToName()} blobs need {needed}; "
+                + "wait for the repairs, or add ?force=true";
 
         static int CountReady(NodeHealth health) => health.Problems.Any(NodeHandicaps.StopsReads) ? 0 : health.ShardSummary.Ready;
     }

@@ -69,7 +69,7 @@ internal sealed class BlobPieces(Aggregator aggregator, PieceCache? shared = nul
 
     private static int PieceBytesOf(VerifiedBlobMetadata metadata)
     {
-        int unit = metadata.IsCompact ? metadata.Geometry.RowLength : metadata.SliverLength(Axis.Primary);
+        int unit = metadata.HasColumns ? metadata.Geometry.RowLength : metadata.SliverLength(Axis.Primary);
         return Math.Min((MinPieceBytes + unit - 1) / unit * unit, MaxPieceBytes);
     }
 

@@ -111,12 +111,13 @@ internal sealed class HoldingEndpoints(
                 MaxBodySize = (ulong?)options.MaxBodySize,
                 MaxBlobSize = (ulong?)options.Reading.MaxBlobSize,
                 CompactPacks = machine.IsActive(Feature.CompactBlobs) ? true : null,
+                BalancedPacks = machine.IsActive(Feature.BalancedBlobs) ? true : null,
             };
 
             HoldingBody Describe(BlobId blob) => ToBody(machine.FindHolding(blob, owner), keeping) with
             {
                 SharedEndEpoch = machine.FindSharedCopy(blob)?.Blob.End.Value,
-                EncodingType = machine.IsCompact(blob) ? nameof(EncodingType.Compact) : null,
+                EncodingType = machine.HasColumns(blob) ? machine.EncodingOf(blob).ToString() : null,
                 Unreadable = unreadable.Contains(blob) ? true : null,
             };
         });

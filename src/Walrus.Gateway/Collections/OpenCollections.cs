@@ -68,8 +68,9 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
     private async Task<Manifest> LoadAsync(BlobId id, CancellationToken cancellationToken)
     {
         VerifiedBlobMetadata metadata = await aggregator.FindAsync(id, cancellationToken);
-        if (metadata.IsCompact)
-            throw new InvalidManifestException($"blob {id} is compact, and the root of a collection is a full blob");
+        if (metadata.HasColumns)
+            throw new InvalidManifestException(
+                $"blob {id} is {metadata.EncodingType.ToName()}, and the root of a collection is a full blob");
 
         long length = metadata.UnencodedLength;
         ByteRange start = new(0, Math.Min(length, ManifestRoot.Magic.Length));

@@ -36,8 +36,7 @@ internal sealed class UnreadableBlobs(LedgerReplica replica, ReadingCommittees c
     private async Task<bool> IsReadableAsync(BlobId blob, CancellationToken cancellationToken)
     {
         CommitteeSnapshot committee = committees.For(blob);
-        RedStuffParameters parameters = committee.Parameters;
-        int needed = replica.Read(machine => machine.IsCompact(blob)) ? parameters.SecondarySymbols : parameters.PrimarySymbols;
+        int needed = committee.Parameters.ShardsToRead(replica.Read(machine => machine.EncodingOf(blob)));
         return await HoldsAsync(committee, blob, needed, cancellationToken)
             || (committee.Fallback is { } other && await HoldsAsync(other, blob, needed, cancellationToken));
     }

@@ -56,8 +56,10 @@ internal static class StoringCalls
             [
                 .. Options,
                 Parameter.Query(
-                    "encoding_type", "A compact blob takes a third of the space, but every node must confirm it. It cannot be batched.",
-                    new("""{"type":"string","enum":["RS2","compact"],"default":"RS2"}""")),
+                    "encoding_type",
+                    "A balanced blob takes less than half of the space, and needs about four fifths of the shards. A compact blob takes a "
+                        + "third, and needs every node. Neither can be batched.",
+                    new("""{"type":"string","enum":["RS2","balanced","compact"],"default":"RS2"}""")),
                 Parameter.Query(
                     "batch",
                     "Share a quilt with other small files that arrive at the same time; "
@@ -85,7 +87,7 @@ internal static class StoringCalls
                 new(
                     400,
                     "Contradictory or malformed query, or the ledger refused: the reason is the ledger's, such as EInsufficientBalance. "
-                        + "UNSUPPORTED_ENCODING_TYPE if the network has not adopted compact blobs. "
+                        + "UNSUPPORTED_ENCODING_TYPE if the network has not adopted the encoding. "
                         + "Problem details if the body exceeds Upload-Length.",
                     Content.Text, Content.Error, ResumingCalls.Problem),
                 WrongToken,

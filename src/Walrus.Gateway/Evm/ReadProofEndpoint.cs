@@ -37,8 +37,8 @@ internal sealed class ReadProofEndpoint(Aggregator aggregator, ReadPayments paym
         QueryReader query = new(http.Request.Query);
         (ulong offset, uint length) = (query.LongNumber("offset") ?? 0, query.Number("length") ?? 0);
         VerifiedBlobMetadata blob = await aggregator.FindAsync(http.BlobId("blob_id"), http.RequestAborted);
-        if (blob.Metadata.EncodingType == EncodingType.Compact)
-            throw RefusalException.Malformed($"the blob {blob.BlobId} is compact, and contracts support only RS2");
+        if (blob.Metadata.EncodingType is not EncodingType.RS2 and var type)
+            throw RefusalException.Malformed($"the blob {blob.BlobId} is {type.ToName()}, and contracts support only RS2");
         int[] symbols = [.. SymbolsOf(blob, offset, length)];
         long price = (long)symbols.Length * blob.SymbolSize;
         using PaidRead paid = await payments.AdmitAsync(http.Request, price, http.RequestAborted);

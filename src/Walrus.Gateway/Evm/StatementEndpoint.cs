@@ -82,8 +82,8 @@ internal sealed class StatementEndpoint(LedgerReads reads, LedgerReplica replica
             return $"the end, epoch {request.End}, has passed";
         foreach (BlobId blob in request.Blobs)
         {
-            if (machine.IsCompact(blob))
-                return $"the blob {blob} is compact, and contracts support only RS2";
+            if (machine.HasColumns(blob))
+                return $"the blob {blob} is {machine.EncodingOf(blob).ToName()}, and contracts support only RS2";
             if (!(machine.FindPermanentEnd(blob) >= request.End))
                 return $"the blob {blob} is not permanent until epoch {request.End}";
         }

@@ -53,7 +53,8 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, C
                 node.Votes.NodeCapacity, machine.ExpectedBalance(node.Id, effective), machine.ReleaseOf(node).ToString(),
                 CommitteeStanding.IsShutOut(machine, node.Id)))],
             machine.IsActive(Feature.OpenNetwork), [.. machine.LaggingMembers().Select(static node => node.Name)],
-            [.. machine.MissingRules().Select(feature => DescribeMissing(machine, feature))], machine.HasCompactBlobs());
+            [.. machine.MissingRules().Select(feature => DescribeMissing(machine, feature))],
+            machine.WeakestEncoding() == EncodingType.Compact);
 
         ulong Until(ulong time) => time - Math.Min(time, now);
     }

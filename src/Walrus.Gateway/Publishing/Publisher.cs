@@ -77,10 +77,10 @@ internal sealed partial class Publisher(
         WaitAsync(CreateTicket(metadata, request, Now()), source, cancellationToken);
 
     /// <summary>Checks that the ledger allows the request's encoding and lifetime.</summary>
-    /// <exception cref="RefusalException">The network has no compact blobs, or the number of epochs is out of range.</exception>
+    /// <exception cref="RefusalException">The network does not allow the encoding, or the number of epochs is out of range.</exception>
     public void RequireAllowed(StoreRequest request)
     {
-        if (request.Encoding == EncodingType.Compact && replica.Read(static machine => machine.ExplainNoCompactBlobs()) is { } cause)
+        if (replica.Read(machine => machine.ExplainMissing(request.Encoding)) is { } cause)
             throw new RefusalException(ErrorStatus.FailedPrecondition, "UNSUPPORTED_ENCODING_TYPE", cause);
         uint epochs = request.Epochs;
         uint max = replica.Read(static machine => machine.Genesis.MaxEpochsAhead);

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
-using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
@@ -47,7 +46,7 @@ internal sealed record StoreRequest
 
     public EncodingType Encoding { get; init; } = EncodingType.RS2;
 
-    /// <summary>Whether a compact store gives up as soon as a node is absent, and then deletes its registration.</summary>
+    /// <summary>Whether a store gives up as soon as too many nodes are absent, and then deletes its registration.</summary>
     public bool FailsFast { get; init; }
 
     /// <summary>Provides the reservation for a new blob object. If it is null, a reservation is purchased.</summary>
@@ -106,14 +105,14 @@ internal sealed record StoreRequest
             : request;
     }
 
-    /// <summary>Rejects the compact encoding for a quilt, whose files are laid out in the slivers of a full blob.</summary>
+    /// <summary>Rejects the other encodings for a quilt, whose files are laid out in the slivers of a full blob.</summary>
     /// <param name="subject">The kind of request, for the error message.</param>
     public void RequireFullEncoding(string subject)
     {
         if (Encoding != EncodingType.RS2)
-            throw RefusalException.Malformed($"encoding_type 'compact' is not supported for {subject}; it must be RS2");
+            throw RefusalException.Malformed($"encoding_type '{Encoding.ToName()}' is not supported for {subject}; it must be RS2");
     }
 
     private static EncodingType ParseEncoding(string name) => EncodingNames.Find(name)
-        ?? throw RefusalException.Malformed($"encoding_type '{name}' is not supported; it must be RS2 or compact");
+        ?? throw RefusalException.Malformed($"encoding_type '{name}' is not supported; it must be RS2, balanced or compact");
 }

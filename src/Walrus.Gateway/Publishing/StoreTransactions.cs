@@ -129,6 +129,6 @@ internal sealed partial class StoreTransactions(
     [LoggerMessage(2, LogLevel.Warning, "Blob object {Blob} could not be burned after its store: {Cause}")]
     private static partial void LogNotBurned(ILogger logger, ObjectId blob, string cause);
 
-    [LoggerMessage(4, LogLevel.Warning, "Blob object {Blob} of an abandoned compact store could not be deleted: {Cause}")]
+    [LoggerMessage(4, LogLevel.Warning, "Blob object {Blob} of an abandoned store could not be deleted: {Cause}")]
     private static partial void LogNotDeleted(ILogger logger, ObjectId blob, string cause);
 }

@@ -22,7 +22,7 @@ internal sealed partial class UploadRelay(
     private readonly CommitteeWork _committeeWork = new(replica, committees);
 
     /// <summary>Rejects a blob that no node would confirm. This runs before the body is received, to avoid a wasted upload.</summary>
-    /// <exception cref="RefusalException">The blob is not registered as requested, is compact, or is blocked.</exception>
+    /// <exception cref="RefusalException">The blob is not registered as requested, is not full, or is blocked.</exception>
     /// <exception cref="LedgerBehindException">The replica is too far behind to determine whether the blob is registered.</exception>
     public async ValueTask RequireRegisteredAsync(RelayRequest request, CancellationToken cancellationToken)
     {
@@ -32,8 +32,8 @@ internal sealed partial class UploadRelay(
             await replica.RequireCaughtUpAsync(cancellationToken);
         if (!IsRegistered(request))
             throw request.NotRegistered();
-        if (replica.Read(machine => machine.IsCompact(request.Blob)))
-            throw RefusalException.Malformed($"blob {request.Blob} is registered as compact, but the relay supports only RS2");
+        if (replica.Read(machine => machine.EncodingOf(request.Blob)) is not EncodingType.RS2 and var type)
+            throw RefusalException.Malformed($"blob {request.Blob} is registered as {type.ToName()}, but the relay supports only RS2");
     }
 
     /// <summary>Uploads the blob and returns the confirmations of a quorum.</summary>

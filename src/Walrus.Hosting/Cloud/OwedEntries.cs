@@ -38,8 +38,8 @@ internal sealed class OwedEntries(
     /// </summary>
     public bool IsOwed(ShardIndex shard)
     {
-        // An attestation does not release compact blobs. A restart forgets confirmations, so pending garbage is then handed over again.
-        if (replica.Read(StoredEncodings.HasCompactBlobs) && !handover.IsConfirmed(shard))
+        // An attestation does not release column blobs. A restart forgets confirmations, so pending garbage is then handed over again.
+        if (replica.Read(StoredEncodings.HasColumnBlobs) && !handover.IsConfirmed(shard))
             return true;
         CommitteeSnapshot current = committees.Current;
         CommitteeSnapshot[] recent = current.Previous is { } previous ? [current, previous] : [current];

@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Options;
 
@@ -13,7 +14,7 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
 {
     private const string Flag = "--disks-were-replaced";
 
-    private int Needed => StoredEncodings.ShardsToRead(total, record.HasCompactBlobs);
+    private int Needed => StoredEncodings.ShardsToRead(total, record.GetWeakestEncoding());
 
     /// <summary>Lists the nodes that have lost a sliver store since the record of the disks was saved.</summary>
     public string[] ListNewLosses() =>
@@ -87,7 +88,7 @@ internal sealed class DiskReplacement(DiskRecord record, IReadOnlyList<Disk> fou
         if (left >= Needed)
             return null;
         string healing = unhealed is [] ? "" : $"These nodes have not healed yet: {string.Join(", ", unhealed)}. ";
-        string read = record.HasCompactBlobs ? "a compact blob" : "a read";
+        string read = record.GetWeakestEncoding() is not EncodingType.RS2 and var type ? $"a {type.ToName()} blob" : "a read";
         return $"{healing}That leaves {left} of {total} shards, and {read} needs {Needed}.";
     }
 

@@ -190,10 +190,10 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    public void RecordCompactBlobs(bool exist)
+    public void RecordWeakestEncoding(EncodingType type)
     {
         lock (_lock)
-            _record.HasCompactBlobs = exist;
+            (_record.HasCompactBlobs, _record.HasBalancedBlobs) = (type == EncodingType.Compact, type == EncodingType.Balanced);
     }
 
     public void Save()

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Walrus.Core.Files;
+using Walrus.Core.Identifiers;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Disks;
 
@@ -72,6 +73,12 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
 
     /// <summary>Whether the network had compact blobs. The disks are checked before the ledger can be read.</summary>
     public bool HasCompactBlobs { get; set; }
+
+    /// <summary>Whether the network had balanced blobs, and no compact ones.</summary>
+    public bool HasBalancedBlobs { get; set; }
+
+    public EncodingType GetWeakestEncoding() =>
+        HasCompactBlobs ? EncodingType.Compact : HasBalancedBlobs ? EncodingType.Balanced : EncodingType.RS2;
 
     public static string FileIn(string data) => new DataFolder(data).Disks;
 

@@ -18,7 +18,7 @@ namespace Walrus.Hosting.Health;
 /// <summary>Reports the network's problems as this process sees them: unreachable nodes, an old ledger, late epochs.</summary>
 internal sealed class NetworkProblems(
     HealthRegistry registry, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock,
-    ClusterNodes cluster, DevelopmentMode development, ExpiryGuard expiry, CompactProblems compact) : IJob, IHostedService
+    ClusterNodes cluster, DevelopmentMode development, ExpiryGuard expiry, ColumnProblems columns) : IJob, IHostedService
 {
     private const int NamedNodes = 4;
 
@@ -70,7 +70,7 @@ internal sealed class NetworkProblems(
         registry.Report(
             NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null,
             [.. down.Select(static result => result.Node.Name)]);
-        await compact.EvaluateAsync(results);
+        await columns.EvaluateAsync(results);
     }
 
     public Task StartAsync(CancellationToken cancellationToken)

@@ -35,7 +35,7 @@ internal sealed class ProcessProblems(
     {
         services.AddSingleton(provider => Identify(parts, provider));
         services.AddHostedService(provider => ActivatorUtilities.CreateInstance<ProcessProblems>(provider, parts));
-        services.AddSingleton<CompactProblems>().AddJob<NetworkProblems>();
+        services.AddSingleton<ColumnProblems>().AddJob<NetworkProblems>();
         if (parts.Nodes.Count > 0)
         {
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RebuildMonitor>(provider, parts));

@@ -46,7 +46,7 @@ internal sealed class UnreadableProblem : IJob
                 _rebuilder.Unreadable.Remove(blob);
         }
 
-        _lastDuration = ListBlobs().Any(IsCompact) ? time.GetElapsedTime(started) : TimeSpan.Zero;
+        _lastDuration = ListBlobs().Any(HasColumns) ? time.GetElapsedTime(started) : TimeSpan.Zero;
         return StepResult.Done;
     }
 
@@ -71,14 +71,15 @@ internal sealed class UnreadableProblem : IJob
 
     private bool IsCertified(BlobId blob) => _replica.Read(machine => machine.IsCertified(blob));
 
-    private bool IsCompact(BlobId blob) => _replica.Read(machine => machine.IsCompact(blob));
+    private bool HasColumns(BlobId blob) => _replica.Read(machine => machine.HasColumns(blob));
 
     private string? FindUnreadableBlob()
     {
         BlobId[] blobs = ListBlobs();
         if (blobs is [])
             return null;
-        string kind = blobs.All(IsCompact) ? "compact blobs" : "blobs";
+        EncodingType[] types = _replica.Read(machine => blobs.Select(machine.EncodingOf).Distinct().ToArray());
+        string kind = types is [not EncodingType.RS2 and var only] ? $"{only.ToName()} blobs" : "blobs";
         return $"Some {kind} cannot be read, such as {string.Join(", ", blobs)}: too few nodes have their slivers or respond. "
             + "Bring back any missing disks and nodes. Otherwise delete these blobs, or let them expire. "
             + "`walrus s3 verify` lists the affected objects.";

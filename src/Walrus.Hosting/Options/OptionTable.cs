@@ -265,8 +265,8 @@ internal static class OptionTable
         "s3-inline", Size(min: 0, S3Settings.MaxInlineBytes), S3Defaults.InlineBytes,
         "files up to this size stay in the database until they are packed into quilts; 0: none");
     public static readonly TypedOption<BucketEncoding?> S3Encoding = Optional(
-        "s3-encoding", OneOf(BucketEncoding.Compact, BucketEncoding.Full), "full",
-        "encoding of new buckets; compact takes a third of the space, and survives fewer lost nodes");
+        "s3-encoding", OneOf(BucketEncoding.Full, BucketEncoding.Balanced, BucketEncoding.Compact), "full",
+        "encoding of new buckets; balanced takes half of the space and compact a third, and they survive fewer lost nodes");
     public static readonly TypedOption<TimeSpan?> S3Undo = Optional(
         "s3-undo", new ValueFormat<TimeSpan?>(UndoPeriod.Expected, UndoPeriod.TryParse), UndoPeriod.Off,
         "how long new private buckets keep deleted and overwritten objects for `walrus s3 rewind`");

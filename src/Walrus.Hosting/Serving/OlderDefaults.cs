@@ -1,5 +1,6 @@
 using Walrus.Grains.Outlook;
 using Walrus.Hosting.Options;
+using Walrus.S3.Model;
 
 namespace Walrus.Hosting.Serving;
 
@@ -19,6 +20,17 @@ internal sealed class OlderDefaults(ServerOptions options) : IOutlookSource
             yield return Notice(
                 "open_gateway", "The gateway", "It pays for the stores of every user who reaches it.",
                 "Add --open-gateway false, or --open-gateway true to keep it so. --s3-bucket-metrics 0 also hides the buckets' names.");
+        }
+
+        if (options.Served is { Settings: var settings } && !settings.Options.ContainsKey("s3-encoding")
+            && ServePlan.PrefersBalanced(settings.Disks.Length, options.Nodes ?? 0))
+        {
+            yield return Notice(
+                "s3_encoding", "The encoding of buckets",
+                "Balanced buckets would survive the loss of half of the disks, at 2.1 times the size.",
+                $"Run `walrus node adopt-rules --keys {options.KeysFolder}` once, and wait for its epoch. Then add --s3-encoding "
+                + "balanced, and run `walrus s3 bucket set NAME --encoding balanced` for each bucket. To leave it so, add --s3-encoding "
+                + $"{options.S3Settings.Encoding.ToName()}.");
         }
 
         if (options.Served?.Settings.SelfSigned is { AuthorityKey: null })

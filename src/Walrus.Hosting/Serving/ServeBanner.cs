@@ -6,6 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Dashboard.SignIn;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
@@ -84,18 +86,15 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
             ? $"{dashboard}/sign-in#{token.Token}"
             : null;
 
-        // Report the lower fault tolerance of compact blobs from the start, even if S3 has not stored one yet.
-        bool isCompact = options.S3Settings.Encoding == BucketEncoding.Compact;
-        int mayFail = (margin with { HasCompactBlobs = isCompact || margin.HasCompactBlobs }).OfDisks().Reads;
+        // Report the fault tolerance of the buckets' encoding from the start, even if S3 has not stored such a blob yet.
+        EncodingType wanted = options.S3Settings.Encoding.ToType();
+        int mayFail = (wanted.IsWeakerThan(margin.Weakest) ? margin with { Weakest = wanted } : margin).OfDisks().Reads;
 
-        // While a disk is missing, S3 cannot store compact blobs and uses the full encoding instead. In that case, report the free space
-        // for the full encoding.
-        (string encoding, ulong bytes) = isCompact && status.Room?.CompactBytes is { Value: > 0 and var compact }
-            ? ("compact", compact)
-            : ("full", status.Room?.FullBytes.Value ?? 0);
+        // While too many disks are missing, S3 stores full blobs instead. In that case, report the free space for those.
+        EncodingType used = status.Room?.For(wanted) is { Value: > 0 } ? wanted : EncodingType.RS2;
         return new Summary(
             s3, dashboard, link, server.Certificates is { AreOwn: true } files ? files.TrustedFile : null, server.Folder.Root,
-            encoding, bytes, server.Settings.Disks.Length, mayFail);
+            used.ToName(), status.Room?.For(used)?.Value ?? 0, server.Settings.Disks.Length, mayFail);
 
         string Show(Uri? given, IPAddress bind, int port) =>
             $"{given ?? new UriBuilder(tls is null ? "http" : "https", FindHost(bind, server.Settings, tls), port).Uri}".TrimEnd('/');

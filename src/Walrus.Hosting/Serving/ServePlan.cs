@@ -24,6 +24,9 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
     // With fewer nodes than this, a compact blob cannot survive the failure of any node.
     private const int NodesForCompact = 4;
 
+    // From this many disks on, compact blobs survive the failure of four.
+    private const int DisksForCompact = 13;
+
     /// <summary>The options that apply only to the current run of the server, and are therefore not saved.</summary>
     public static readonly string[] ForOneStart = ["disks-were-replaced", "ledger-was-restored", "take-over", "clock-catch-up"];
 
@@ -246,10 +249,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         string address = configuration[OptionTable.Bind.Option.Key] ?? $"{IPAddress.Any}";
         AddMissing([new("s3-bind", address), new("dashboard-bind", address)]);
         AddMissing([new("nodes", $"{Math.Min(settings.Disks.Length, OptionTable.MaxNodes)}")]);
-
-        // On two or three disks, only full blobs survive the failure of one.
-        bool needsFull = settings is { FoundedBy: not null, Disks.Length: 2 or 3 };
-        AddMissing([new("s3-encoding", OptionTable.Nodes.From(configuration) >= NodesForCompact && !needsFull ? "compact" : "full")]);
+        AddMissing([new("s3-encoding", ChooseEncoding(settings, OptionTable.Nodes.From(configuration) ?? 0))]);
 
         // Set --disks to a placeholder, and let the caller set the real disks. The option is split at commas, which would break any path
         // that contains a comma.
@@ -260,6 +260,17 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             AddMissing([new("s3-bucket-metrics", "100")]);
         return ServerOptions.From(configuration);
     }
+
+    /// <summary>
+    /// Returns whether balanced blobs are worth their space. One disk gains nothing, and many are safe without them. Disks beyond the
+    /// number of nodes add no redundancy, and do not count.
+    /// </summary>
+    public static bool PrefersBalanced(int disks, int nodes) => Math.Min(disks, nodes) is >= 2 and < DisksForCompact;
+
+    private static string ChooseEncoding(ServeSettings settings, int nodes) =>
+        settings.FoundedBy is not null && PrefersBalanced(settings.Disks.Length, nodes) ? "balanced"
+        : nodes >= NodesForCompact ? "compact"
+        : "full";
 
     /// <summary>Lists the defaults that would change the behavior of a server that release 1.4 founded.</summary>
     private Dictionary<string, string> ListNewDefaults(ServeSettings settings)

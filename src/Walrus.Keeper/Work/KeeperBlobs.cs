@@ -45,8 +45,8 @@ internal sealed class KeeperBlobs(
             BlobInfo? info = machine.FindBlob(blob);
             if (info is { IsClosed: true } || (isNew && services.Blocklist?.Contains(blob) == true))
                 return $"the blob {blob} is blocked or invalid";
-            if (info is { IsCompact: true })
-                return $"the blob {blob} is compact, and contracts support only RS2";
+            if (info is { HasColumns: true })
+                return $"the blob {blob} is {info.EncodingType.ToName()}, and contracts support only RS2";
         }
 
         return null;

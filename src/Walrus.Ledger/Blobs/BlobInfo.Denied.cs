@@ -1,13 +1,16 @@
+using System.Collections.Immutable;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Events;
-using Walrus.Ledger.State;
 
 namespace Walrus.Ledger.Blobs;
 
 /// <content>The part of a blob's record that tracks whether the blob is denied network-wide.</content>
 public sealed partial record BlobInfo
 {
+    // The position in this list shares a byte with the flag of the denial, so the record of a full blob keeps the format of release 1.0.
+    private static readonly ImmutableArray<EncodingType> StoredEncodings = [EncodingType.RS2, EncodingType.Compact, EncodingType.Balanced];
+
     /// <summary>
     /// The network-wide denial of the blob, or null. It is set once a correct node denies the blob, if
     /// <see cref="Networks.Feature.DeniedBlobsEnd"/> is active. As with <see cref="Invalid"/>, all later changes to the blob are ignored.
@@ -22,15 +25,17 @@ public sealed partial record BlobInfo
 
     private void WriteDenialAndEncoding(BcsWriter writer)
     {
-        FlagPair.Write(writer, Denied is not null, IsCompact);
+        writer.U8((byte)((StoredEncodings.IndexOf(EncodingType) << 1) | (Denied is null ? 0 : 1)));
         Denied?.Write(writer);
     }
 
-    private BlobInfo WithDenialAndEncoding(ref BcsReader reader) => this with
+    private BlobInfo WithDenialAndEncoding(ref BcsReader reader)
     {
-        Denied = FlagPair.Read(ref reader, out bool isCompact) ? DeniedBlob.Read(ref reader) : null,
-        EncodingType = isCompact ? EncodingType.Compact : EncodingType.RS2,
-    };
+        byte flags = reader.U8();
+        return flags >> 1 < StoredEncodings.Length
+            ? this with { Denied = (flags & 1) == 0 ? null : DeniedBlob.Read(ref reader), EncodingType = StoredEncodings[flags >> 1] }
+            : throw new BcsException($"{flags} does not name the encoding of a blob.");
+    }
 }
 
 /// <summary>Records when a blob was denied network-wide.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.State;
 
@@ -58,7 +59,7 @@ public sealed partial record BlobInfo
     /// </summary>
     internal ulong? BurnedSize { get; init; }
 
-    internal bool IsCompact => EncodingType == EncodingType.Compact;
+    internal bool HasColumns => EncodingType.HasColumns();
 
     /// <summary>Whether the entry holds no information and can be removed.</summary>
     internal bool IsEmpty => !IsClosed && Objects.IsEmpty && Pooled.IsEmpty;

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
+using Walrus.Core.Parameters;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
@@ -50,9 +51,8 @@ internal static class BlobRules
         LedgerException.Require(message.Persistence.IsDeletable == blob.Deletable, Reason.EInvalidBlobPersistenceType);
         LedgerException.Require(!blob.Deletable || message.Persistence.DeletableObject == blob.Id, Reason.EInvalidBlobObject);
 
-        // A compact blob needs n - f honest shards, and f of the signers may be lying.
-        if (blob.EncodingType == EncodingType.Compact)
-            LedgerException.Require(certified.Weight == context.Rules.Shards, Reason.ENotEnoughStake);
+        // For a full blob, this is the quorum that every certificate needs. A column blob needs more.
+        LedgerException.Require(certified.Weight >= context.Rules.Encoding.ShardsToCertify(blob.EncodingType), Reason.ENotEnoughStake);
 
         context.Put(blob with { CertifiedEpoch = context.Now });
         EventPlace place = context.Emit(new BlobCertified(
@@ -98,7 +98,7 @@ internal static class BlobRules
         BlobObject blob = context.Owned<BlobObject>(command.Blob);
         context.Remove(blob.Id);
         context.Emit(new BlobBurned(context.Now, blob.BlobId, blob.Id));
-        bool recordsSize = blob.EncodingType == EncodingType.Compact || context.State.IsActive(Feature.SizedChallenges);
+        bool recordsSize = blob.EncodingType.HasColumns() || context.State.IsActive(Feature.SizedChallenges);
         if (recordsSize && BlobRegistry.Find(context.State, blob.BlobId) is { BurnedSize: null } info)
             BlobRegistry.Put(context.State, info with { BurnedSize = blob.Size });
     }
@@ -145,7 +145,7 @@ internal static class BlobRules
     }
 
     private static bool IsSupported(TransactionContext context, EncodingType type) =>
-        type == EncodingType.RS2 || (type == EncodingType.Compact && context.State.IsActive(Feature.CompactBlobs));
+        type == EncodingType.RS2 || (type.HasColumns() && context.State.IsActive(Features.Allowing(type)));
 
     private static ulong EncodedSize(TransactionContext context, EncodingType type, ulong size)
     {

@@ -20,15 +20,15 @@ public sealed record ChallengeOpening(Epoch Epoch, ulong AtMs, ChallengeSeed See
     /// <summary>The challenged blobs that have been deleted or found invalid since the round was opened.</summary>
     public ImmutableSortedSet<BlobId> Gone { get; private init; } = [];
 
-    /// <summary>The compact blobs in <see cref="Gone"/>. Their records, which name the encoding, may no longer exist.</summary>
-    internal ImmutableSortedSet<BlobId> GoneCompact { get; init; } = [];
+    /// <summary>The column blobs in <see cref="Gone"/>. Their records, which name the encoding, may no longer exist.</summary>
+    internal ImmutableSortedSet<BlobId> GoneWithColumns { get; init; } = [];
 
     /// <summary>The round's windows, which are computed on first use.</summary>
     internal ChallengeWindows Laid => _laid ??= new ChallengeWindows(Seed, Epoch, Eligible, Windows);
 
     /// <summary>Records that a challenged blob is no longer eligible.</summary>
     internal ChallengeOpening Without(BlobInfo blob) => Laid.Contains(blob.BlobId.Bytes)
-        ? this with { Gone = Gone.Add(blob.BlobId), GoneCompact = blob.IsCompact ? GoneCompact.Add(blob.BlobId) : GoneCompact }
+        ? this with { Gone = Gone.Add(blob.BlobId), GoneWithColumns = blob.HasColumns ? GoneWithColumns.Add(blob.BlobId) : GoneWithColumns }
         : this;
 
     internal void Write(BcsWriter writer)

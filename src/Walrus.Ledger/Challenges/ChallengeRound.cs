@@ -10,10 +10,10 @@ namespace Walrus.Ledger.Challenges;
 /// <param name="Number">The zero-based number of the round.</param>
 public sealed record ChallengeRound(byte Number)
 {
-    // The tags of the opening. The first two are those of a BCS option, so a round without removed compact blobs keeps its format.
+    // The tags of the opening. The first two are those of a BCS option, so a round without removed column blobs keeps its format.
     private const byte NotOpened = 0;
     private const byte Opened = 1;
-    private const byte OpenedWithGoneCompact = 2;
+    private const byte OpenedWithGoneWithColumns = 2;
 
     /// <summary>The nonces revealed so far, by node. Each nonce is a 96-byte signature.</summary>
     public ImmutableSortedDictionary<ObjectId, ReadOnlyMemory<byte>> Nonces { get; internal init; } =
@@ -36,10 +36,10 @@ public sealed record ChallengeRound(byte Number)
             return;
         }
 
-        writer.U8(Opening.GoneCompact.IsEmpty ? Opened : OpenedWithGoneCompact);
+        writer.U8(Opening.GoneWithColumns.IsEmpty ? Opened : OpenedWithGoneWithColumns);
         Opening.Write(writer);
-        if (!Opening.GoneCompact.IsEmpty)
-            writer.Vector(Opening.GoneCompact);
+        if (!Opening.GoneWithColumns.IsEmpty)
+            writer.Vector(Opening.GoneWithColumns);
     }
 
     internal static ChallengeRound Read(ref BcsReader reader) => new(reader.U8())
@@ -50,12 +50,12 @@ public sealed record ChallengeRound(byte Number)
         {
             NotOpened => null,
             Opened => ChallengeOpening.Read(ref reader),
-            OpenedWithGoneCompact => ChallengeOpening.Read(ref reader) with { GoneCompact = ReadGoneCompact(ref reader) },
+            OpenedWithGoneWithColumns => ChallengeOpening.Read(ref reader) with { GoneWithColumns = ReadGoneWithColumns(ref reader) },
             byte other => throw new BcsException($"{other} is not the tag of a round's opening, before byte {reader.Position}."),
         },
     };
 
-    private static ImmutableSortedSet<BlobId> ReadGoneCompact(ref BcsReader reader) => reader.Vector<BlobId>() is { Length: > 0 } blobs
+    private static ImmutableSortedSet<BlobId> ReadGoneWithColumns(ref BcsReader reader) => reader.Vector<BlobId>() is { Length: > 0 } blobs
         ? [.. blobs.RequireAscending(static blob => blob)]
         : throw new BcsException($"The list of removed compact blobs is empty, before byte {reader.Position}.");
 }

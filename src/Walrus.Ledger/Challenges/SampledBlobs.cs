@@ -8,9 +8,9 @@ internal sealed record SampledBlobs(ImmutableArray<BlobId> Full, ImmutableArray<
 {
     public int Count => Full.Length + Compact.Length;
 
-    public static SampledBlobs Split(IEnumerable<BlobId> blobs, Func<BlobId, bool> isCompact)
+    public static SampledBlobs Split(IEnumerable<BlobId> blobs, Func<BlobId, bool> hasColumns)
     {
-        ILookup<bool, BlobId> byEncoding = blobs.ToLookup(isCompact);
+        ILookup<bool, BlobId> byEncoding = blobs.ToLookup(hasColumns);
         return new SampledBlobs([.. byEncoding[false]], [.. byEncoding[true]]);
     }
 }

@@ -11,7 +11,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="BlobId">The id of the blob.</param>
 /// <param name="RootHash">The root of the Merkle tree over the sliver pairs.</param>
 /// <param name="Size">The unencoded size in bytes.</param>
-/// <param name="EncodingType">The encoding type: 1 for RS2, or 64 if the network allows compact blobs.</param>
+/// <param name="EncodingType">The encoding type: 1 for RS2, and if the network allows them, 64 for compact or 65 for balanced.</param>
 /// <param name="Deletable">Whether the owner may delete the blob before it expires.</param>
 [Command(20)]
 public sealed partial record RegisterBlob(

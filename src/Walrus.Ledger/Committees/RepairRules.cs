@@ -1,5 +1,6 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Execution;
@@ -41,11 +42,19 @@ internal static class RepairRules
         int taken = committee.Members
             .Where(other => IsDeclared(state, other.Node, state.Now) || (isNewcomer && IsUnderWay(state, other.Node)))
             .Sum(static other => other.Weight);
-        return 3 * (taken + member.Weight) < state.Rules.Shards ? null : Reason.ETooManyRepairs;
+        return taken + member.Weight <= MaxShardsUnderRepair(state) ? null : Reason.ETooManyRepairs;
     }
 
     /// <summary>Whether a node's latest declaration is for this epoch.</summary>
     public static bool IsDeclared(LedgerState state, ObjectId node, Epoch epoch) => state.Nodes.Find(node)!.Repair?.Last == epoch;
+
+    /// <summary>
+    /// Returns how many shards may be excused at once. Normally, the others must be a quorum. With balanced blobs, an operator may replace
+    /// half of the disks, so the others need only be enough for a read.
+    /// </summary>
+    private static int MaxShardsUnderRepair(LedgerState state) => state.IsActive(Feature.BalancedBlobs) && !state.OrdersByCommittee
+        ? state.Rules.Shards - state.Rules.Encoding.ShardsToRead(EncodingType.Balanced)
+        : state.Rules.Encoding.MaxFaulty;
 
     /// <summary>
     /// Whether a node declared a repair in the previous epoch, may still continue it, and has not attested in this epoch.

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Core.Identifiers;
 
 namespace Walrus.Ledger.Networks;
 
@@ -60,6 +61,12 @@ public enum Feature : ushort
     /// </summary>
     /// <remarks>Requires <see cref="OpenNetwork"/>. Has no effect if the committee agrees on blocks by consensus.</remarks>
     KeptShards = 11,
+
+    /// <summary>
+    /// Allows blobs in the balanced encoding, which survive the loss of half of the shards. Unless the committee orders the ledger, that
+    /// many shards may then be under a declared repair at once.
+    /// </summary>
+    BalancedBlobs = 12,
 }
 
 /// <summary>The list of all known features.</summary>
@@ -71,7 +78,7 @@ public static class Features
         Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork,
         Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs,
         Feature.CompactBlobs, Feature.GradualExpiry, Feature.BoundedAttributes, Feature.ImmediateCapacity,
-        Feature.KeptShards,
+        Feature.KeptShards, Feature.BalancedBlobs,
     ];
 
     /// <summary>The features since release 1.2. New networks start with them, and an older network adopts them together.</summary>
@@ -79,6 +86,9 @@ public static class Features
 
     /// <summary>Whether there is a feature with this number.</summary>
     public static bool IsKnown(Feature feature) => All.Contains(feature);
+
+    /// <summary>Returns the feature that allows compact or balanced blobs.</summary>
+    internal static Feature Allowing(EncodingType type) => type == EncodingType.Compact ? Feature.CompactBlobs : Feature.BalancedBlobs;
 
     /// <summary>Returns the features that a new network starts with.</summary>
     internal static IEnumerable<Feature> NewRulesFor(bool ordersByCommittee, bool isProduction) => NewRules.Where(feature => feature switch

@@ -28,7 +28,7 @@ internal sealed class LedgerIndexes
         Reservations = new(session, Section.Reservations);
         Published = new(session);
         Marks = new(session);
-        Compact = new(session);
+        Columns = new(session);
         session?.Mirror(Section.CertifiedBytes, _certifiedBytes, Total.Format);
     }
 
@@ -42,7 +42,7 @@ internal sealed class LedgerIndexes
 
     public MarkSweeper Marks { get; }
 
-    public CompactIndex Compact { get; }
+    public ColumnIndex Columns { get; }
 
     public ulong CertifiedBytes => _certifiedBytes.Value.Value;
 
@@ -121,8 +121,8 @@ internal sealed class LedgerIndexes
             _certified.Replace((blob, size), null);
             _certifiedByPosition.Replace((former, blob), null);
             _certifiedBytes.Value = new Total(unchecked(CertifiedBytes - size));
-            if (before.IsCompact)
-                Compact.Remove(state.Rules, blob, former, size);
+            if (before.HasColumns)
+                Columns.Remove(state.Rules, before, former, size);
         }
 
         if (after?.CertifiedPosition is { } position)
@@ -131,8 +131,8 @@ internal sealed class LedgerIndexes
             _certified.Replace(null, (after.BlobId, size));
             _certifiedByPosition.Replace(null, (position, after.BlobId));
             _certifiedBytes.Value = new Total(unchecked(CertifiedBytes + size));
-            if (after.IsCompact)
-                Compact.Add(state.Rules, after.BlobId, position, size);
+            if (after.HasColumns)
+                Columns.Add(state.Rules, after, position, size);
         }
     }
 }

@@ -17,7 +17,7 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
     public static readonly Release OfOpenNetwork = new(1, 1);
 
     /// <summary>The release of this program.</summary>
-    public static readonly Release Current = new(1, 4);
+    public static readonly Release Current = new(1, 5);
 
     /// <summary>Parses <c>MAJOR.MINOR</c>. Ledger execution depends on the result, so any other string is treated as release 1.0.</summary>
     public static Release Parse(string? text)
@@ -35,7 +35,8 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
         Feature.OpenNetwork => OfOpenNetwork,
         <= Feature.DeclaredRepairs => new Release(1, 2),
         <= Feature.ImmediateCapacity => new Release(1, 3),
-        _ => new Release(1, 4),
+        Feature.KeptShards => new Release(1, 4),
+        _ => new Release(1, 5),
     };
 
     public static Release StatedIn(NodeProfile profile) => Parse(profile.Metadata.Extra.Find(ProfileKey));

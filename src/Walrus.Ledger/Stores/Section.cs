@@ -69,8 +69,11 @@ internal enum Section : byte
     SnapshotsByOwner,
 
     // Sections that release 1.2 does not have
-    CompactByPosition,
+    ColumnsByPosition,
     CompactSums,
     ExpiryCursor,
     Attributes,
+
+    // Sections that release 1.4 does not have
+    BalancedSums,
 }

@@ -27,7 +27,7 @@ public sealed class AnswerComparison(
     private Epoch _epoch;
     private int _rounds;
 
-    /// <summary>Without a way to recover compact blobs, the member disputes no shard for lacking one.</summary>
+    /// <summary>Without a way to recover column blobs, the member disputes no shard for lacking one.</summary>
     internal RecoveryChecks Recovery { get; init; } = new(static _ => Task.FromResult(false), NullLogger.Instance);
 
     /// <summary>Checks the shards that have no verdict yet in this epoch.</summary>

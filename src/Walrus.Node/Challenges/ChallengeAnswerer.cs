@@ -89,7 +89,7 @@ public sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableA
     /// <summary>The shards that cannot answer, in ascending order.</summary>
     public IEnumerable<ShardIndex> ShardsLeftOut => Lacking.Select(static sliver => sliver.Shard).Distinct();
 
-    /// <summary>The picked columns of compact blobs that the node lacks. Their shards still answer, and report them as absent.</summary>
+    /// <summary>The picked columns of column blobs that the node lacks. Their shards still answer, and report them as absent.</summary>
     internal ImmutableArray<SliverKey> Absent { get; init; } = [];
 
     /// <summary>The damaged slivers that were found while answering, whether or not they were challenged.</summary>

@@ -14,7 +14,7 @@ namespace Walrus.Node.Challenges;
 public sealed class ChallengeDesk(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, EpochAnswers answers, ReadPause pause)
 {
-    /// <summary>Returns a shard's answers, one for each shard of the network, and its symbols of compact blobs.</summary>
+    /// <summary>Returns a shard's answers, one for each shard of the network, and its symbols of column blobs.</summary>
     /// <exception cref="StorageNodeRefusalException">Unavailable, InvalidEpoch, ShardNotAssigned, SliverNotFound.</exception>
     public async ValueTask<ReadOnlyMemory<byte>> ShowAnswersAsync(Epoch epoch, ShardIndex shard, CancellationToken cancellation)
     {

@@ -234,7 +234,7 @@ public sealed partial class ChallengeMember(
 
         [LoggerMessage(
             7, LogLevel.Warning,
-            "Node {Node} lacks {Columns} of the challenged columns of compact blobs in epoch {Epoch}, and tries to recover them.")]
+            "Node {Node} lacks {Columns} of the challenged columns in epoch {Epoch}, and tries to recover them.")]
         public static partial void Absent(ILogger logger, string node, int columns, Epoch epoch);
     }
 }
@@ -246,7 +246,7 @@ public sealed class ChallengeMembers(
 {
     private readonly ConcurrentDictionary<string, ChallengeMember> _members = new(StringComparer.Ordinal);
 
-    /// <summary>Checks the compact blobs that other shards lack. It is a property, because the public constructor cannot change.</summary>
+    /// <summary>Checks the column blobs that other shards lack. It is a property, because the public constructor cannot change.</summary>
     internal CompactRecovery? Recovery { get; set; }
 
     /// <summary>Gets or creates the challenge member for a node.</summary>

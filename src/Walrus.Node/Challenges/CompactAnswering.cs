@@ -13,7 +13,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Challenges;
 
 /// <summary>
-/// Reads the symbols that a round picks from a node's compact blobs. It reads whole columns, because a symbol's Merkle path depends on all
+/// Reads the symbols that a round picks from a node's column blobs. It reads whole columns, because a symbol's Merkle path depends on all
 /// of its column.
 /// </summary>
 internal sealed class CompactAnswering(CompactQuestion question, IReadOnlyList<ShardIndex> shards, ISliverStore store, BoundedWork work)

@@ -60,7 +60,7 @@ public sealed class EpochAnswers(
         ChallengeSeed seed = new(new Bytes32(RandomNumberGenerator.GetBytes(Bytes32.Length)));
         (IReadOnlyList<BlobId> blobs, ulong? allowedMs) = replica.Read(machine => machine.PlanRehearsal(seed));
         ImmutableArray<ShardIndex> shards = committees.ShardsOf(node.Name);
-        SampledBlobs sample = replica.Read(machine => SampledBlobs.Split(blobs, machine.IsCompact));
+        SampledBlobs sample = replica.Read(machine => SampledBlobs.Split(blobs, machine.HasColumns));
         NodeAnswers found = await AnswerAsync(Ask(seed.Bytes, sample), shards, cancellation);
         TimeSpan needed = Time.GetElapsedTime(started);
         if (allowedMs is { } allowed)

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Node.Challenges;
 
 /// <summary>
-/// Checks whether the compact blobs that other shards lack can be recovered and are consistent. A check fetches the whole blob, so checks
+/// Checks whether the column blobs that other shards lack can be recovered and are consistent. A check fetches the whole blob, so checks
 /// run in the background, one at a time, and once for each blob.
 /// </summary>
 internal sealed partial class RecoveryChecks(Func<BlobId, Task<bool>> isRecoverable, ILogger logger)
@@ -55,6 +55,6 @@ internal sealed partial class RecoveryChecks(Func<BlobId, Task<bool>> isRecovera
         }
     }
 
-    [LoggerMessage(6, LogLevel.Warning, "The storage challenge could not check whether compact blob {Blob} can be recovered.")]
+    [LoggerMessage(6, LogLevel.Warning, "The storage challenge could not check whether blob {Blob} can be recovered.")]
     private static partial void LogFailure(ILogger logger, BlobId blob, Exception failure);
 }

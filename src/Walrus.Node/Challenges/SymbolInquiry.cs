@@ -26,7 +26,7 @@ internal enum ShardVerdict
     Undecided,
 }
 
-/// <summary>Judges other shards' symbols of compact blobs, during one pass over the committee (compact 3).</summary>
+/// <summary>Judges other shards' symbols of column blobs, during one pass over the committee (compact 3).</summary>
 /// <param name="store">The member's own store, from which each blob's metadata is read once.</param>
 /// <param name="recovery">Decides whether a shard may lack a blob.</param>
 /// <param name="deadline">Completes when the pass must stop waiting for <paramref name="recovery"/>.</param>

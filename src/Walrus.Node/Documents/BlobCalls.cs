@@ -87,7 +87,7 @@ internal static class BlobCalls
                 Blob, Parameter.Query("type", "Which sliver of each pair.", Schema.Of("Axis"), "primary").Required(),
                 Parameter.Query("pairs", "Up to 512 indices of sliver pairs, separated by commas.", Schema.Text, "7,8,9").Required(),
                 Parameter.Query("symbols", "Up to 512 positions within each sliver, separated by commas.", Schema.Text, "0,1").Required(),
-                Parameter.Query("symbol_size", "The symbol size in bytes. It is required for a compact blob.", Schema.Number),
+                Parameter.Query("symbol_size", "The symbol size in bytes. It is required for a compact or balanced blob.", Schema.Number),
             ],
             Bytes("For each stored sliver: its pair in two bytes, little-endian, then the symbols in ascending order."),
             Refused(

@@ -104,7 +104,7 @@ internal static class ServiceCalls
             Success(200, "The node's health.", Schema.Of("HealthInfo"))),
         Get(
             "/v1/challenges/{epoch}/answers/{shard}", "getChallengeAnswers", "Get a shard's answers in an epoch's storage challenge",
-            [Epoch, Shard], Bytes("32 bytes for each shard of the network, then the symbols of any sampled compact blobs."), NoAnswers),
+            [Epoch, Shard], Bytes("32 bytes for each shard of the network, then the symbols of any sampled column blobs."), NoAnswers),
         Get(
             "/v1/challenges/{epoch}/answers/{shard}/{other}", "getChallengeValues",
             "Get the values behind the answer for a pair of shards",

@@ -23,7 +23,7 @@ namespace Walrus.Grains.Nodes;
 
 /// <summary>
 /// Restores a node's missing parts of a blob. It fetches the metadata, and then the slivers that the shards' former owners have. It
-/// recovers the remaining slivers from symbols or from the whole blob, whichever costs less. Compact blobs have no recovery
+/// recovers the remaining slivers from symbols or from the whole blob, whichever costs less. Column blobs have no recovery
 /// symbols, so they are always decoded. It also reports inconsistent blobs.
 /// </summary>
 public sealed partial class BlobRebuilder(
@@ -44,7 +44,7 @@ public sealed partial class BlobRebuilder(
 
     internal ColumnRebuild Columns
     {
-        get => field ?? throw new NotSupportedException("Only the rebuilder that the host registers can rebuild compact blobs.");
+        get => field ?? throw new NotSupportedException("Only the rebuilder that the host registers can rebuild columns.");
         init;
     }
 
@@ -89,7 +89,7 @@ public sealed partial class BlobRebuilder(
         }
         catch (BlobUnavailableException exception)
         {
-            Unreadable.Add(node, exception, IsCompact(blob));
+            Unreadable.Add(node, exception, HasColumns(blob));
 
             // A local sliver counts as missing after a read error, but the error may have been temporary. Read such slivers again now, so
             // that the next rebuild can use them.
@@ -103,10 +103,10 @@ public sealed partial class BlobRebuilder(
             await reporter.ReportAsync(node, blob, exception.Proof, cancellation);
             return [];
         }
-        catch (InconsistentBlobException ex) when (IsCompact(blob))
+        catch (InconsistentBlobException ex) when (HasColumns(blob))
         {
             Log.Inconsistent(logger, node.Name, blob, ex.Message);
-            await reporter.ReportCompactAsync(node, blob, cancellation);
+            await reporter.ReportColumnsAsync(node, blob, cancellation);
             return [];
         }
         finally
@@ -154,12 +154,12 @@ public sealed partial class BlobRebuilder(
     }
 
     /// <summary>
-    /// Returns whether a compact blob cannot be recovered for a reason outside this node. That requires responses from enough shards to
+    /// Returns whether a column blob cannot be recovered for a reason outside this node. That requires responses from enough shards to
     /// read a full blob, because a node that is cut off learns nothing from a failure.
     /// </summary>
-    internal bool IsUnrecoverableCompact(BlobId blob, Exception failure)
+    internal bool AreColumnsLost(BlobId blob, Exception failure)
     {
-        if (!IsCompact(blob))
+        if (!HasColumns(blob))
             return false;
         if (failure is not BlobUnavailableException unavailable)
             return failure is InconsistencyNotCertifiedException;
@@ -175,7 +175,7 @@ public sealed partial class BlobRebuilder(
         return responding >= committee.Parameters.PrimarySymbols && !HeldRead.Explains(unavailable);
     }
 
-    private bool IsCompact(BlobId blob) => replica.Read(machine => machine.IsCompact(blob));
+    private bool HasColumns(BlobId blob) => replica.Read(machine => machine.HasColumns(blob));
 
     /// <summary>
     /// Throws if the disk rejects writes, to avoid useless downloads. An occasional attempt is allowed, because only a write shows that the
@@ -233,8 +233,8 @@ public sealed partial class BlobRebuilder(
 
     private Task TransferAsync(LocalNode node, VerifiedBlobMetadata metadata, bool isLastResort)
     {
-        // Former owners keep compact columns even after this node has attested without them.
-        bool wantsAll = isLastResort && metadata.IsCompact;
+        // Former owners keep columns even after this node has attested without them.
+        bool wantsAll = isLastResort && metadata.HasColumns;
         SliverKey[] incoming = Array.FindAll(Lost(node, metadata), key => wantsAll || node.Incoming.Contains(key.Shard));
         if (Transfer is null || incoming.Length == 0 || !replica.Read(machine => machine.MovesWithShards(metadata.BlobId)))
             return Task.CompletedTask;
@@ -250,7 +250,7 @@ public sealed partial class BlobRebuilder(
             // Local slivers used for recovery may turn out to be damaged, and must then be recovered in another round.
             for (int round = 0; round < Rounds && Lost(node, metadata) is { Length: > 0 } lost; round++)
             {
-                if (metadata.IsCompact)
+                if (metadata.HasColumns)
                     await Columns.RebuildAsync(node, metadata, cancellationToken);
                 else
                     await RecoverAsync(node, metadata, lost, cancellationToken);

@@ -38,8 +38,8 @@ public sealed partial class InconsistencyReporter(
         await InvalidateAsync(node, blob, new Evidence(proof.Axis, proof.ToBytes()), committees.Current, cancellation);
     }
 
-    /// <summary>Reports a compact blob that this process has found to be inconsistent. The other nodes repeat the check.</summary>
-    internal async Task ReportCompactAsync(LocalNode node, BlobId blob, CancellationToken cancellation)
+    /// <summary>Reports a column blob that this process has found to be inconsistent. The other nodes repeat the check.</summary>
+    internal async Task ReportColumnsAsync(LocalNode node, BlobId blob, CancellationToken cancellation)
     {
         CommitteeSnapshot committee = committees.Current;
         if (IsInvalid(blob) || committees.Find(node.Name) is not { } self)

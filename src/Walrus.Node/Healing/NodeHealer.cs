@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
@@ -39,7 +40,7 @@ public sealed partial class NodeHealer(
     // A blob is usually certified while the publisher is still uploading this node's slivers.
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(3);
 
-    // An attempt on an unrecoverable compact blob downloads all its remaining columns, so the queue retries about one blob per interval.
+    // An attempt on an unrecoverable column blob downloads all its remaining columns, so the queue retries about one blob per interval.
     private static readonly TimeSpan LostBlobInterval = TimeSpan.FromSeconds(2);
 
     private static readonly ParallelOptions Concurrency = new() { MaxDegreeOfParallelism = RepairBudget.MaxBlobs };
@@ -207,8 +208,9 @@ public sealed partial class NodeHealer(
         while (NextTurn() is { } turn)
         {
             int healed = 0;
-            IEnumerable<BlobId> compactFirst = turn.Due.OrderByDescending(blob => replica.Read(machine => machine.IsCompact(blob)));
-            await Parallel.ForEachAsync(compactFirst, Concurrency, async (blob, _) =>
+            IEnumerable<BlobId> weakestFirst =
+                turn.Due.OrderBy(blob => EncodingSizes.WeakestFirst.IndexOf(replica.Read(machine => machine.EncodingOf(blob))));
+            await Parallel.ForEachAsync(weakestFirst, Concurrency, async (blob, _) =>
             {
                 if (await TryHealAsync(blob))
                     Interlocked.Increment(ref healed);
@@ -284,7 +286,7 @@ public sealed partial class NodeHealer(
         catch (Exception exception)
         {
             Log.NotHealed(logger, node.Name, blob, exception);
-            return rebuilder.IsUnrecoverableCompact(blob, exception) ? Attempt.Unrecoverable : Attempt.Failed;
+            return rebuilder.AreColumnsLost(blob, exception) ? Attempt.Unrecoverable : Attempt.Failed;
         }
     }
 

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
@@ -56,7 +58,7 @@ internal sealed partial class NodeRepair(
 
     /// <summary>The next blob to repair, or null if there is none.</summary>
     public BlobId? NextBlob => _cursor is { Left: > 0 } cursor && cursor.BeginPass().Current is { } range
-        ? replica.ListCertified(range.From, range.Until, isCompactOnly: range.Scope == RepairScope.Compact)
+        ? replica.ListCertified(range.From, range.Until, range.HasColumns)
             .Select(static blob => (BlobId?)blob.BlobId).FirstOrDefault()
         : null;
 
@@ -185,20 +187,15 @@ internal sealed partial class NodeRepair(
     private Epoch LastAttested(LedgerMachine machine) =>
         machine.Nodes().FirstOrDefault(known => known.Name == node.Name)?.LastSyncDone ?? default;
 
-    /// <summary>Returns ranges for all certified blobs. Compact blobs come first, because they have the least redundancy.</summary>
-    private static RepairRange[] CoverAllBlobs(LedgerMachine machine)
-    {
-        long compact = machine.CertifiedTotals(EncodingType.Compact).Blobs;
-        RepairRange[] ranges =
-        [
-            new(0, machine.NextEventPosition, compact) { Scope = RepairScope.Compact },
-            new(0, machine.NextEventPosition, machine.CertifiedCount - compact)
-            {
-                Scope = compact > 0 ? RepairScope.Full : RepairScope.All,
-            },
-        ];
-        return Array.FindAll(ranges, static range => range.Blobs > 0);
-    }
+    /// <summary>Returns a range for each encoding that is in use. Those with the least redundancy come first.</summary>
+    private static RepairRange[] CoverAllBlobs(LedgerMachine machine) =>
+    [
+        .. from type in EncodingSizes.WeakestFirst
+           let blobs = machine.CertifiedTotals(type).Blobs
+           where blobs > 0
+           let scope = machine.HasColumnBlobs() ? RepairRange.ScopeOf(type) : RepairScope.All
+           select new RepairRange(0, machine.NextEventPosition, blobs) { Scope = scope },
+    ];
 
     private void Restart(Func<RepairCursor, RepairCursor> change, bool owes)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 
 namespace Walrus.Node.Healing;
 
@@ -77,8 +78,8 @@ internal sealed record RepairCursor
             Current = range with { From = blob.Position + 1, Blobs = Math.Max(1, range.Blobs - counted) },
             Lacking = Lacking.Union(blob.Lacking),
         };
-        if (range is { IsLost: true, Scope: RepairScope.Compact } && blob is { Failure: null, Lacking.Count: > 0 })
-            next = next.ForgetCompactLosses();
+        if (range is { IsLost: true, HasColumns: true } && blob is { Failure: null, Lacking.Count: > 0 })
+            next = next.ForgetLosses(range.Scope);
         return blob.Failure is null
             ? next with { Done = Done + counted }
             : next.Postpone(RepairRange.Of(blob.Position) with { IsLost = blob.IsLost, Scope = blob.RetryScope });
@@ -128,25 +129,26 @@ internal sealed record RepairCursor
     }
 
     /// <summary>
-    /// Treats all compact blobs as recoverable again. When one of them is rebuilt, nodes have returned, and the rest is an ordinary repair
-    /// that must be declared and reported as such.
+    /// Treats all blobs of an encoding as recoverable again. When one of them is rebuilt, nodes have returned, and the rest is an ordinary
+    /// repair that must be declared and reported as such.
     /// </summary>
-    private RepairCursor ForgetCompactLosses() => this with
+    private RepairCursor ForgetLosses(RepairScope scope) => this with
     {
         Current = Current! with { IsLost = false },
-        Later = Later.ConvertAll(static range => range.Scope == RepairScope.Compact ? range with { IsLost = false } : range),
+        Later = Later.ConvertAll(range => range.Scope == scope ? range with { IsLost = false } : range),
     };
 
     private static ImmutableSortedSet<ShardIndex> ReadShards(ref BcsReader reader) =>
         [.. reader.Vector(static (ref BcsReader source) => new ShardIndex(source.U16()))];
 }
 
-/// <summary>The encodings that a range covers. The values are stored as flags, which release 1.2 ignores.</summary>
+/// <summary>The encodings that a range covers. The values are stored in two bits of its flags.</summary>
 internal enum RepairScope
 {
     All = 0,
     Compact = 4,
     Full = 8,
+    Balanced = 12,
 }
 
 /// <summary>The blobs that were certified between two event positions.</summary>
@@ -160,8 +162,26 @@ internal sealed record RepairRange(ulong From, ulong Until, long Blobs, bool IsS
 
     public RepairScope Scope { get; init; }
 
+    /// <summary>The only encoding that the range covers, or null if it covers all.</summary>
+    public EncodingType? Encoding => Scope switch
+    {
+        RepairScope.Compact => EncodingType.Compact,
+        RepairScope.Balanced => EncodingType.Balanced,
+        RepairScope.Full => EncodingType.RS2,
+        _ => null,
+    };
+
+    public bool HasColumns => Encoding?.HasColumns() == true;
+
     /// <summary>Whether the range is missing only unrecoverable blobs. They are retried, but do not delay an attestation.</summary>
     public bool IsLost { get; init; }
+
+    public static RepairScope ScopeOf(EncodingType type) => type switch
+    {
+        EncodingType.Compact => RepairScope.Compact,
+        EncodingType.Balanced => RepairScope.Balanced,
+        _ => RepairScope.Full,
+    };
 
     public static RepairRange Of(ulong position) => new(position, position + 1, Blobs: 1);
 

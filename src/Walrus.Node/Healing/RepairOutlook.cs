@@ -79,7 +79,7 @@ internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, Ledge
         {
             Reason.EUnknownCommand => "the network has not adopted the rules of release 1.2",
             Reason.ERepairTooSoon => "it has used up its time for repairs",
-            Reason.ETooManyRepairs => "a third of the shards would be under repair",
+            Reason.ETooManyRepairs => "too many shards would be under repair",
             _ => null,
         };
         if (obstacle is not null && end > machine.StartOf(machine.Epoch.Value + 1))

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Ledger.Queries;
@@ -44,7 +45,7 @@ internal sealed partial class RepairPass(
 
     public bool IsInterrupted => _isAbandoned || node.Stopped || rebuilder.Budget.IsStopped;
 
-    private TimeSpan RestAfterLosses => range is { IsLost: true, Scope: RepairScope.Compact }
+    private TimeSpan RestAfterLosses => range is { IsLost: true, HasColumns: true }
         ? new TimeSpan(Math.Min(RestFactor * time.GetElapsedTime(_restedAt).Ticks, TimeSlice.Ticks))
         : TimeSpan.Zero;
 
@@ -56,8 +57,7 @@ internal sealed partial class RepairPass(
     public async Task<bool> RunAsync(Action<BlobOutcome> report)
     {
         Queue<Task<BlobOutcome>> started = new();
-        bool isCompactOnly = range.Scope == RepairScope.Compact;
-        using IEnumerator<CertifiedBlob> blobs = replica.ListCertified(range.From, range.Until, isCompactOnly).GetEnumerator();
+        using IEnumerator<CertifiedBlob> blobs = replica.ListCertified(range.From, range.Until, range.HasColumns).GetEnumerator();
         while (!IsInterrupted)
         {
             bool hasRoom = started.Count == 0 || (started.Count < Window && !started.Peek().IsCompleted);
@@ -74,14 +74,13 @@ internal sealed partial class RepairPass(
         return false;
     }
 
-    /// <summary>Unrecoverable blobs must not delay other blobs, and a long pass must not delay the retry of compact blobs.</summary>
+    /// <summary>Unrecoverable blobs must not delay other blobs, and a long pass must not delay the retry of weaker blobs.</summary>
     private bool HasUrgentWorkWaiting()
     {
         if (_isRetryFutile)
             return repair.Cursor.CanProgress;
-        return range.Scope != RepairScope.Compact
-            && time.GetElapsedTime(_startedAt) > TimeSlice
-            && repair.Cursor.Later.Exists(static later => later.Scope == RepairScope.Compact);
+        return time.GetElapsedTime(_startedAt) > TimeSlice
+            && repair.Cursor.Later.Exists(later => later.Encoding?.IsWeakerThan(range.Encoding ?? EncodingType.RS2) == true);
     }
 
     private async Task ReportAsync(BlobOutcome outcome, Action<BlobOutcome> report)
@@ -126,7 +125,7 @@ internal sealed partial class RepairPass(
         BlobOutcome outcome = new(certified.Position);
         try
         {
-            if (range.Scope == RepairScope.Full && IsCompact(blob))
+            if (range.Encoding is { } wanted && EncodingOf(blob) != wanted)
                 return outcome with { WasComplete = true, IsOutOfScope = true };
             // The ledger still lists ended blobs until gradual expiry has removed them.
             if (node.Store.HoldsAll(replica, blob, repair.Cursor.Shards) || !IsCertified(blob))
@@ -146,13 +145,13 @@ internal sealed partial class RepairPass(
             return outcome with
             {
                 Failure = exception,
-                IsLost = rebuilder.IsUnrecoverableCompact(blob, exception) || rebuilder.ShowsLoss(exception, repair.Restored, node),
-                RetryScope = IsCompact(blob) ? RepairScope.Compact : RepairScope.All,
+                IsLost = rebuilder.AreColumnsLost(blob, exception) || rebuilder.ShowsLoss(exception, repair.Restored, node),
+                RetryScope = EncodingOf(blob).HasColumns() ? RepairRange.ScopeOf(EncodingOf(blob)) : RepairScope.All,
             };
         }
     }
 
-    private bool IsCompact(BlobId blob) => replica.Read(machine => machine.IsCompact(blob));
+    private EncodingType EncodingOf(BlobId blob) => replica.Read(machine => machine.EncodingOf(blob));
 
     private bool IsCertified(BlobId blob) => replica.Read(machine => machine.IsCertified(blob));
 

@@ -14,19 +14,19 @@ internal sealed class UnreadableBlobs
 {
     private const int MaxExamples = 8;
 
-    private readonly ConcurrentDictionary<BlobId, LocalNode> _full = new(), _compact = new();
+    private readonly ConcurrentDictionary<BlobId, LocalNode> _full = new(), _columns = new();
 
-    /// <summary>The sampled blobs, each with a node that lacks it. Each encoding has its own sample.</summary>
-    public KeyValuePair<BlobId, LocalNode>[] Examples => [.. _full.ToArray(), .. _compact.ToArray()];
+    /// <summary>The sampled blobs, each with a node that lacks it. Full blobs have a sample of their own.</summary>
+    public KeyValuePair<BlobId, LocalNode>[] Examples => [.. _full.ToArray(), .. _columns.ToArray()];
 
     /// <summary>
     /// Adds a blob, unless nodes are withholding it deliberately because it is blocked or a storage challenge is running.
     /// </summary>
-    public void Add(LocalNode node, BlobUnavailableException failure, bool isCompact)
+    public void Add(LocalNode node, BlobUnavailableException failure, bool hasColumns)
     {
         if (failure.NodesRefusing(StorageNodeReason.ForbiddenBlob).Any() || HeldRead.Explains(failure))
             return;
-        ConcurrentDictionary<BlobId, LocalNode> sample = isCompact ? _compact : _full;
+        ConcurrentDictionary<BlobId, LocalNode> sample = hasColumns ? _columns : _full;
         if (sample.Count < MaxExamples)
             sample.TryAdd(failure.BlobId, node);
     }
@@ -35,6 +35,6 @@ internal sealed class UnreadableBlobs
     public void Remove(BlobId blob)
     {
         _full.TryRemove(blob, out _);
-        _compact.TryRemove(blob, out _);
+        _columns.TryRemove(blob, out _);
     }
 }

@@ -187,7 +187,7 @@ internal sealed class NodeGrain : Grain, INodeGrain, IOwnNode
     private bool AllShardsHold(BlobId blob)
     {
         CommitteeSnapshot committee = _committees.Current;
-        EncodingType encoding = _replica.Read(machine => machine.FindBlob(blob)?.EncodingType) ?? EncodingType.RS2;
+        EncodingType encoding = _replica.Read(machine => machine.EncodingOf(blob));
         HashSet<SliverKey> held = [.. _node.Store.ListSlivers(blob)];
         return _committees.ShardsOf(_node.Name) is { IsEmpty: false } shards && shards.All(Holds);
 

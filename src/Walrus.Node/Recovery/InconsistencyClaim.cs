@@ -6,7 +6,7 @@ using Walrus.Core.Messages;
 namespace Walrus.Node.Recovery;
 
 /// <summary>
-/// A member's signed statement that a compact blob is invalid. It takes the place of an inconsistency proof, which would be as large as the
+/// A member's signed statement that a column blob is invalid. It takes the place of an inconsistency proof, which would be as large as the
 /// blob, and asks the receiver to repeat the check.
 /// </summary>
 internal sealed record InconsistencyClaim(ObjectId Member, SignedMessage Statement) : IBcs<InconsistencyClaim>

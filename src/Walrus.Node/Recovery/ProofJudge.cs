@@ -14,7 +14,7 @@ using Walrus.Node.Healing;
 namespace Walrus.Node.Recovery;
 
 /// <summary>
-/// Verifies inconsistency proofs, and signs attestations that the blob is invalid (HTTP API 7.6, data plane 11.3). For a compact blob, it
+/// Verifies inconsistency proofs, and signs attestations that the blob is invalid (HTTP API 7.6, data plane 11.3). For a column blob, it
 /// receives an <see cref="InconsistencyClaim"/> instead, and decodes the blob itself.
 /// </summary>
 internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, CommitteeDirectory committees, NodeHealer healer, BoundedWork work)
@@ -29,7 +29,7 @@ internal sealed class ProofJudge(LocalNode node, LedgerReplica replica, Committe
     {
         try
         {
-            if (metadata.IsCompact)
+            if (metadata.HasColumns)
                 await VerifyClaimAsync(metadata.BlobId, BcsFormat.FromBytes<InconsistencyClaim>(proof.Span), cancellationToken);
             else
                 await work.RunAsync(() => InconsistencyProof.FromBytes(proof.Span, axis).Verify(metadata), cancellationToken);

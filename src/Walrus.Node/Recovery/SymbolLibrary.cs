@@ -89,8 +89,10 @@ internal sealed class SymbolLibrary(HeldSlivers held, SliverExpansions expansion
 
     private static void RequireFull(VerifiedBlobMetadata metadata)
     {
-        if (metadata.IsCompact)
-            throw Refuse(StorageNodeReason.InvalidFilter, $"blob {metadata.BlobId} is compact, and only full blobs have recovery symbols");
+        if (metadata.HasColumns)
+            throw Refuse(
+                StorageNodeReason.InvalidFilter,
+                $"blob {metadata.BlobId} is {metadata.EncodingType.ToName()}, and only full blobs have recovery symbols");
     }
 
     private static IReadOnlyList<SymbolId> RequireCells(IReadOnlyList<SymbolId> cells, VerifiedBlobMetadata metadata)

@@ -175,12 +175,10 @@ internal sealed partial class SliverIntake
     /// </summary>
     private int CountCachedSlivers(BlobId blob, SliverBundle bundle)
     {
-        if (!_replica.Read(machine => machine.IsCompact(blob)))
-            return _parameters.PrimarySymbols;
-
-        // Cache the leading slivers, which hold a compact blob's unencoded bytes. Skip large bundles, because copying them into the cache
-        // costs more than it saves.
-        return bundle.Slivers.Sum(static entry => entry.Bcs.Length) < LongBundleBytes ? _parameters.SecondarySymbols : 0;
+        // Skip large bundles of columns, because copying them into the cache costs more than it saves.
+        EncodingType type = _replica.Read(machine => machine.EncodingOf(blob));
+        bool isSkipped = type.HasColumns() && bundle.Slivers.Sum(static entry => entry.Bcs.Length) >= LongBundleBytes;
+        return isSkipped ? 0 : _parameters.ShardsToRead(type);
     }
 
     /// <summary>Completes a write. If the blob ended during the write, its data is deleted and the request is rejected.</summary>
@@ -264,15 +262,15 @@ internal sealed partial class SliverIntake
             throw IsOtherEncoding(metadata)
                 ? Refuse(
                     StorageNodeReason.UnsupportedEncodingType,
-                    $"encoding type {metadata[1]} is not supported: the network uses RS2 ({(byte)EncodingType.RS2})"
-                        + $" and compact ({(byte)EncodingType.Compact})")
+                    $"encoding type {metadata[1]} is not supported: the network uses RS2 ({(byte)EncodingType.RS2}),"
+                        + $" compact ({(byte)EncodingType.Compact}) and balanced ({(byte)EncodingType.Balanced})")
                 : Refuse(StorageNodeReason.InvalidContentType, $"the body is not blob metadata in BCS: {exception.Message}");
         }
     }
 
     /// <summary>Returns whether the metadata specifies an unsupported encoding in the byte after the version.</summary>
     private static bool IsOtherEncoding(ReadOnlySpan<byte> metadata) =>
-        metadata is [0, not ((byte)EncodingType.RS2 or (byte)EncodingType.Compact), ..];
+        metadata is [0, byte type, ..] && !Enum.IsDefined((EncodingType)type);
 
     private Sliver ParseSliver(SliverKey key, ReadOnlyMemory<byte> bytes)
     {

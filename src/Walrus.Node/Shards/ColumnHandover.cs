@@ -5,8 +5,8 @@ using Walrus.Ledger.Nodes;
 namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
-/// Tracks which compact blobs of a node's former shards their new owners have confirmed. An attestation is not enough, because a node
-/// attests without the compact blobs that it cannot recover. This class is thread-safe.
+/// Tracks which column blobs of a node's former shards their new owners have confirmed. An attestation is not enough, because a node
+/// attests without the column blobs that it cannot recover. This class is thread-safe.
 /// </summary>
 internal sealed class ColumnHandover
 {
@@ -62,7 +62,7 @@ internal sealed class FormerShard(ShardIndex index, ulong end)
     /// <summary>Blobs that were certified from this event position on were uploaded to a later owner.</summary>
     public ulong End => end;
 
-    /// <summary>The event position before which all compact blobs are confirmed.</summary>
+    /// <summary>The event position before which all column blobs are confirmed.</summary>
     public ulong Position { get; set; }
 
     public bool IsConfirmed { get; set; }

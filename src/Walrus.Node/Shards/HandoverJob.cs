@@ -17,7 +17,7 @@ namespace Walrus.Grains.Nodes.Shards;
 
 /// <summary>
 /// Advances each node's <see cref="ColumnHandover"/>. Once every member has attested, it asks the owners of the node's former shards to
-/// confirm each compact blob, at a rate of at most one page per owner and second.
+/// confirm each column blob, at a rate of at most one page per owner and second.
 /// </summary>
 internal sealed class HandoverJob(
     LocalNodes nodes, NodeHealers healers, LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients,
@@ -38,11 +38,11 @@ internal sealed class HandoverJob(
     {
         if (pause.IsOn || replica.IsBehind)
             return StepResult.Done;
-        bool hasCompactBlobs = replica.Read(StoredEncodings.HasCompactBlobs);
+        bool hasColumnBlobs = replica.Read(StoredEncodings.HasColumnBlobs);
         foreach (LocalNode node in nodes.All.Where(static node => !node.Stopped))
         {
             ColumnHandover handover = healers.For(node).Handover;
-            bool hasWork = (hasCompactBlobs || handover.IsUrgent) && handover.Unconfirmed.Length > 0;
+            bool hasWork = (hasColumnBlobs || handover.IsUrgent) && handover.Unconfirmed.Length > 0;
             handover.Obstacle = hasWork ? await AdvanceAsync(node, handover, cancellationToken) : null;
         }
 
@@ -94,7 +94,7 @@ internal sealed class HandoverJob(
         foreach (var owned in handover.Unconfirmed.GroupBy(shard => committee.HolderOf(shard.Index)))
         {
             if (owned.Key.Name != node.Name && await ConfirmPageAsync(node, [.. owned], committee, cancellationToken) is { } blob)
-                obstacle = $"{owned.Key.Name} has not confirmed the compact blob {blob}.";
+                obstacle = $"{owned.Key.Name} has not confirmed the blob {blob}.";
         }
 
         return obstacle;
@@ -106,7 +106,7 @@ internal sealed class HandoverJob(
     {
         CommitteeMember owner = committee.HolderOf(shards[0].Index);
         ulong from = shards.Min(static shard => shard.Position);
-        IReadOnlyList<CertifiedBlob> page = replica.Read(machine => machine.CompactBlobs(from, PageSize));
+        IReadOnlyList<CertifiedBlob> page = replica.Read(machine => machine.ColumnBlobs(from, PageSize));
         foreach (CertifiedBlob blob in page)
         {
             // This includes blobs that the store does not list, because their columns may be on a disk that is temporarily missing.

@@ -119,7 +119,7 @@ internal sealed class SliverGrain(
         bool isConfirmed = healers.For(_node).Handover.IsConfirmed(_shard);
         if (current.Previous?.HolderOf(_shard).Name == _node.Name)
             return isConfirmed && HasAttested(current);
-        if (replica.Read(StoredEncodings.HasCompactBlobs) && !isConfirmed)
+        if (replica.Read(StoredEncodings.HasColumnBlobs) && !isConfirmed)
             return false;
         return HasAttested(current) || (current.Previous is { } previous && HasAttested(previous));
     }

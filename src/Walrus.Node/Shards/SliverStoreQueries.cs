@@ -12,14 +12,14 @@ public static class SliverStoreQueries
     public static bool HoldsPair(this ISliverStore store, BlobId blob, ShardIndex shard) =>
         store.ContainsSliver(new SliverKey(blob, shard, Axis.Primary)) && store.ContainsSliver(new SliverKey(blob, shard, Axis.Secondary));
 
-    /// <summary>Returns the shards that lack a sliver of the blob. Each needs two of a full blob, or one of a compact blob.</summary>
+    /// <summary>Returns the shards that lack a sliver of the blob. Each needs two of a full blob, or one of a column blob.</summary>
     internal static ShardIndex[] ListIncompleteShards(
         this ISliverStore store, LedgerReplica replica, BlobId blob, IReadOnlyCollection<ShardIndex> shards)
     {
         Dictionary<ShardIndex, int> held = new(shards.Count);
         foreach (SliverKey key in store.ListSlivers(blob))
             held[key.Shard] = held.GetValueOrDefault(key.Shard) + 1;
-        int needed = held.ContainsValue(1) && replica.Read(machine => machine.IsCompact(blob)) ? 1 : 2;
+        int needed = held.ContainsValue(1) && replica.Read(machine => machine.HasColumns(blob)) ? 1 : 2;
         return [.. shards.Where(shard => held.GetValueOrDefault(shard) < needed)];
     }
 

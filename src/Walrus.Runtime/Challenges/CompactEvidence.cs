@@ -11,7 +11,7 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Grains.Challenges;
 
-/// <summary>Assembles the part of one round's transcript that concerns compact blobs.</summary>
+/// <summary>Assembles the part of one round's transcript that concerns column blobs.</summary>
 internal sealed class CompactEvidence(
     Bytes32 seed, ImmutableArray<TranscriptBlob> blobs, CommitteeSnapshot committee, StorageNodeClients clients)
 {

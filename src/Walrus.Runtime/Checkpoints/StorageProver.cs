@@ -42,7 +42,7 @@ internal sealed partial class StorageProver(
     /// <summary>
     /// Returns a proof that the blobs are stored until the first of them expires. Identical requests within a few seconds share one proof.
     /// </summary>
-    /// <exception cref="BlobNotPermanentException">One of the blobs is not permanent, or is compact.</exception>
+    /// <exception cref="BlobNotPermanentException">One of the blobs is not permanent, or is not full.</exception>
     /// <exception cref="ProofUnavailableException">Too few nodes signed.</exception>
     /// <exception cref="LedgerBehindException">This process's replica is not up to date.</exception>
     public Task<StorageProof> ProveAsync(BlobTree tree, CancellationToken cancellationToken) =>
@@ -72,8 +72,9 @@ internal sealed partial class StorageProver(
 
     private static Epoch RequireProvableEnd(LedgerMachine machine, BlobId blob)
     {
-        if (machine.IsCompact(blob))
-            throw new BlobNotPermanentException(blob, "is compact, and contracts support only RS2; store it with that encoding");
+        if (machine.HasColumns(blob))
+            throw new BlobNotPermanentException(
+                blob, $"is {machine.EncodingOf(blob).ToName()}, and contracts support only RS2; store it with that encoding");
         return machine.FindPermanentEnd(blob) ?? throw new BlobNotPermanentException(
             blob, machine.IsCertified(blob) ? "is deletable; store it as permanent" : "is unknown, expired, not certified or invalid");
     }

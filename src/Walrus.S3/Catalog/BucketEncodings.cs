@@ -7,9 +7,13 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
 {
     // Conditions on the table bucket_setting. Text from users cannot match them, because JSON escapes its quotes.
     public const string IsCompact = """document LIKE '%"Encoding":"Compact"%'""";
+    public const string IsBalanced = """document LIKE '%"Encoding":"Balanced"%'""";
     public const string IsChanging = """document LIKE '%"EncodingChange":%'""";
     public const string HasEncoding = """document LIKE '%"Encoding":%'""";
     public const string HasLock = """document LIKE '%"HasLock":true%'""";
+
+    // The number of a bucket's encoding, as in the column blob.compact.
+    private const string Number = $"CASE WHEN {IsCompact} THEN 1 WHEN {IsBalanced} THEN 2 ELSE 0 END";
 
     /// <summary>The latest change of encoding whose effect on shared bytes has not been checked yet.</summary>
     public long? PendingChange { get; } = settings.Values.Max(static bucket => bucket.EncodingChange);
@@ -24,8 +28,12 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
         return new BucketEncodings(rows.ToDictionary());
     }
 
-    public static async Task<bool> HasCompactBucketAsync(SqlSession db) =>
-        await db.NumberAsync($"SELECT b.id FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE {IsCompact} LIMIT 1") != 0;
+    public static string Is(BucketEncoding encoding) => $"{Number} = {(int)encoding}";
+
+    /// <summary>Lists the encodings that have been set for buckets that still exist.</summary>
+    public static Task<List<BucketEncoding>> ListUsedAsync(SqlSession db) => db.QueryAsync(
+        $"SELECT DISTINCT {Number} FROM bucket_setting s JOIN bucket b ON b.id = s.bucket WHERE {HasEncoding}",
+        static row => (BucketEncoding)row.GetNumber(0));
 
     /// <summary>
     /// Throws if a copied object can no longer share the source object's bytes. This can happen if a bucket's encoding or Object Lock
@@ -35,15 +43,16 @@ internal sealed class BucketEncodings(Dictionary<long, BucketSettings> settings)
     {
         if (source == target)
             return;
-        List<(long Bucket, bool HasLock)> compact = await db.QueryAsync(
-            $"SELECT bucket, {HasLock} FROM bucket_setting WHERE bucket IN ($1, $2) AND {IsCompact}",
-            static row => (row.GetInt64(0), row.GetBoolean(1)), source, target);
-        if (compact.Count == 1)
+        List<(long Bucket, BucketEncoding Encoding, bool HasLock)> rows = await db.QueryAsync(
+            $"SELECT bucket, {Number}, {HasLock} FROM bucket_setting WHERE bucket IN ($1, $2)",
+            static row => (row.GetInt64(0), (BucketEncoding)row.GetNumber(1), row.GetBoolean(2)), source, target);
+        var (from, to) = (rows.Find(row => row.Bucket == source), rows.Find(row => row.Bucket == target));
+        if (from.Encoding != to.Encoding)
             throw S3Exception.SlowDown("The encoding of a bucket changed during the copy.");
 
         // Object Lock was enabled on the target during the copy, so the copy must no longer share the source's bytes. Locking would move
         // them, which would break the source's backups. A retry copies the bytes instead.
-        if (compact.Contains((target, true)) && compact.Contains((source, false)))
+        if (to is { Encoding: BucketEncoding.Compact, HasLock: true } && !from.HasLock)
             throw S3Exception.SlowDown("Object Lock was enabled during the copy.");
     }
 

@@ -178,6 +178,7 @@ internal static class CatalogSchema
         await db.RecountIfStaleAsync(engine);
     }
 
+    // The column "compact" holds the number of a BucketEncoding.
     // From this version on, an extent with a first_column but no end_column is in a pack, at that byte offset. Downloads therefore use
     // the same query before and after the upgrade, which another process may make at any moment.
     private static string AddEncodingsAndEvents(ISqlEngine engine) => $"""

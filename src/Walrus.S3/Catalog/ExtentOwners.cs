@@ -23,7 +23,7 @@ internal static class ExtentOwners
         """,
         static row => new Referrer(row.GetInt64("id"), row.GetInt64("bucket"), ExtentsOf((byte[])row["parts"])), after, limit);
 
-    /// <summary>Finds extents, except those in permanent blobs, which always stay full.</summary>
+    /// <summary>Finds extents, except those in permanent blobs, which keep their encoding.</summary>
     public static Task<List<OwnedExtent>> FindOwnersAsync(this SqlSession db, IEnumerable<long> extents) => db.QueryAsync(
         $"""
         SELECT e.id, e.bucket, e.refs, e.blob, l.bucket AS blob_owner, e.first_column FROM extent e {ExtentTable.JoinBlob}

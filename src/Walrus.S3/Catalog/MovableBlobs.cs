@@ -5,7 +5,10 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Catalog;
 
 /// <summary>A blob that may be converted or merged. <c>Touched</c> is the time at which it last gained or lost a file.</summary>
-internal sealed record MovableBlob(long Id, long Live, int Merges, DateTimeOffset Touched);
+internal sealed record MovableBlob(long Id, long Live, int Merges, DateTimeOffset Touched)
+{
+    public BucketEncoding Encoding { get; init; }
+}
 
 /// <summary>Finds the blobs that maintenance converts or merges, and tells backups which extents may move.</summary>
 internal static class MovableBlobs
@@ -16,7 +19,8 @@ internal static class MovableBlobs
         """;
 
     private const string IsLive = "live > 0 AND state = 0 AND locked_epoch IS NULL";
-    private const string Select = $"SELECT id, live, merges, touched FROM blob WHERE {IsLive} AND bucket = $1 AND compact = $2";
+    private const string Select =
+        $"SELECT id, live, merges, touched, compact FROM blob WHERE {IsLive} AND bucket = $1 AND compact = $2";
 
     private static readonly string IsHeld = HoldTable.IsHeld("blob");
 
@@ -28,13 +32,20 @@ internal static class MovableBlobs
     public static string MayMove(long version) => version <= CatalogSchema.CompatibleVersion ? "e.first_column IS NOT NULL" : $"""
         (e.first_column IS NOT NULL OR l.mergeable = 1
             OR (l.compact = 1) <> (l.bucket IN (SELECT bucket FROM bucket_setting WHERE {BucketEncodings.IsCompact}))
+            OR (l.compact = 2) <> (l.bucket IN (SELECT bucket FROM bucket_setting WHERE {BucketEncodings.IsBalanced}))
             OR (l.compact = 1 AND l.bucket IN (SELECT bucket FROM bucket_setting WHERE {BucketEncodings.HasLock}))
             OR EXISTS (SELECT 1 FROM bucket_setting WHERE {BucketEncodings.IsChanging}))
         """;
 
     /// <summary>Lists the oldest blobs of a bucket that do not have the wanted encoding.</summary>
-    public static Task<List<MovableBlob>> ListUnconvertedAsync(this SqlSession db, long bucket, BucketEncoding wanted, int limit) =>
-        db.QueryAsync($"{Select} ORDER BY touched LIMIT $3", Read, bucket, wanted != BucketEncoding.Compact, limit);
+    public static async Task<List<MovableBlob>> ListUnconvertedAsync(this SqlSession db, long bucket, BucketEncoding wanted, int limit)
+    {
+        // Each encoding is one range of the index.
+        List<MovableBlob> blobs = [];
+        foreach (BucketEncoding other in Enum.GetValues<BucketEncoding>().Except([wanted]))
+            blobs.AddRange(await db.QueryAsync($"{Select} ORDER BY touched LIMIT $3", Read, bucket, (int)other, limit));
+        return [.. blobs.OrderBy(static blob => blob.Touched).Take(limit)];
+    }
 
     /// <summary>Lists the oldest small blobs in a group.</summary>
     public static Task<List<MovableBlob>> ListMergeableAsync(this SqlSession db, SpaceRow group, bool skipsHeld, int limit) =>
@@ -73,5 +84,8 @@ internal static class MovableBlobs
         await db.NumberAsync($"SELECT count(*) FROM blob WHERE id {db.InList} AND {IsHeld}", blobs) > 0;
 
     private static MovableBlob Read(DbDataReader row) =>
-        new(row.GetInt64("id"), row.GetInt64("live"), (int)row.GetInt64("merges"), row.GetTime("touched"));
+        new(row.GetInt64("id"), row.GetInt64("live"), (int)row.GetInt64("merges"), row.GetTime("touched"))
+        {
+            Encoding = (BucketEncoding)row.GetInt64("compact"),
+        };
 }

@@ -41,9 +41,10 @@ internal static class SparseBlobs
 
     /// <summary>Lists the blobs with the largest share of deleted files. Skips blobs that are protected by a backup hold.</summary>
     public static Task<List<SparseBlob>> ListEmptiestBlobsAsync(
-        this SqlSession db, DateTimeOffset untouchedSince, bool skipsCompact, long[] except, int limit) => db.ListAsync(
-        compact => $"""
-            {IsWasteful} AND NOT (id {db.InList}) AND touched <= $2 AND NOT {IsHeld} {(skipsCompact ? $"AND {compact} = 0" : "")}
+        this SqlSession db, DateTimeOffset untouchedSince, List<BucketEncoding> skipped, long[] except, int limit) => db.ListAsync(
+        encoding => $"""
+            {IsWasteful} AND NOT (id {db.InList}) AND touched <= $2 AND NOT {IsHeld}
+            {string.Concat(skipped.Select(other => $" AND {encoding} <> {(int)other}"))}
             ORDER BY {LivePercent} LIMIT $3
             """,
         except, untouchedSince, limit);

@@ -29,10 +29,10 @@ internal static class UnpackedExtents
             after is { } known ? known : Array.Empty<byte>());
 
     /// <summary>
-    /// Finds a full blob of a compact bucket that was stored after an archive was restored, if no snapshot has been taken since. No
-    /// snapshot refers to such a blob. Returns 0 if there is none.
+    /// Finds a full blob of a bucket with this encoding that was stored after an archive was restored, if no snapshot has been taken
+    /// since. No snapshot refers to such a blob. Returns 0 if there is none.
     /// </summary>
-    public static async Task<long> FindUnsavedFallbackAsync(this SqlSession db, ISqlEngine engine) =>
+    public static async Task<long> FindUnsavedFallbackAsync(this SqlSession db, ISqlEngine engine, BucketEncoding encoding) =>
         !(await SnapshotState.ReadAsync(db)).IsRestored || await db.NumberAsync(engine.CountTables, "unpacked") == 0
             ? 0
             : await db.NumberAsync(
@@ -40,7 +40,7 @@ internal static class UnpackedExtents
                 SELECT id FROM blob l WHERE id > (SELECT snapshot_last_id FROM state)
                     AND live > 0 AND state = {(int)BlobState.Kept} AND locked_epoch IS NULL AND compact = 0 AND NOT {HoldTable.IsHeld("l")}
                     AND bucket IN (
-                        SELECT bucket FROM bucket_setting WHERE {BucketEncodings.IsCompact} AND NOT {BucketEncodings.IsChanging})
+                        SELECT bucket FROM bucket_setting WHERE {BucketEncodings.Is(encoding)} AND NOT {BucketEncodings.IsChanging})
                 ORDER BY id LIMIT 1
                 """);
 

@@ -6,7 +6,7 @@ namespace Walrus.S3.Catalog;
 /// <summary>Blocks a feature until all processes that use the catalog have been upgraded to support the feature.</summary>
 internal sealed class UpgradeGate(ISqlEngine engine, ISiloStatusOracle silos, ClusterRelease release)
 {
-    private static readonly Release OfSchema = new(1, 3), OfExtendedKeys = new(1, 4);
+    private static readonly Release OfSchema = new(1, 3), OfExtendedKeys = new(1, 4), OfUndo = new(1, 5), OfBalanced = new(1, 5);
 
     /// <summary>Whether the catalog may be upgraded to the schema of release 1.3. Older processes cannot write to that schema.</summary>
     public bool IsOpen => AllRun(OfSchema);
@@ -23,8 +23,18 @@ internal sealed class UpgradeGate(ISqlEngine engine, ISiloStatusOracle silos, Cl
     /// <summary>Throws unless every gateway knows undo. An older one would let any key delete versions, and drop the setting.</summary>
     public void RequireUndo()
     {
-        if (!AllRun(Release.Current))
-            throw Refuse("Undo", Release.Current);
+        if (!AllRun(OfUndo))
+            throw Refuse("Undo", OfUndo);
+    }
+
+    /// <summary>
+    /// Throws unless every gateway knows balanced buckets. They need no new tables, and an older process cannot return afterwards, because
+    /// it cannot follow a ledger that allows balanced blobs.
+    /// </summary>
+    public void RequireBalancedBuckets()
+    {
+        if (!AllRun(OfBalanced))
+            throw Refuse("A balanced bucket", OfBalanced);
     }
 
     private static S3Exception Refuse(string feature, Release needed) => new(

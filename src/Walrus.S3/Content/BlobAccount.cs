@@ -11,6 +11,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
@@ -87,7 +88,7 @@ internal sealed partial class BlobAccount(
     public IEnumerable<BlobObjectInfo> ListCertifiedObjects(BlobId blob) =>
         replica.Read(machine => machine.FindBlob(blob))?.Objects.Values.Where(static known => known.CertifiedEpoch is not null) ?? [];
 
-    public bool IsCompact(BlobId blob) => replica.Read(machine => machine.IsCompact(blob));
+    public BucketEncoding EncodingOf(BlobId blob) => replica.Read(machine => machine.EncodingOf(blob)).ToBucketEncoding();
 
     public bool IsDenied(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Denied is not null);
 

@@ -20,7 +20,7 @@ namespace Walrus.S3.Content;
 /// Stores and reads the blobs of S3. Store blobs only through a <see cref="BlobWriter"/>, which first checks that they fit.
 /// </summary>
 internal sealed class BlobNetwork(
-    S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, CatalogDatabase catalog, CompactStores compact,
+    S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, CatalogDatabase catalog, ColumnStores columns,
     BlobServices blobs)
 {
     /// <summary>How long an unreferenced blob is kept for reads and uploads that are in progress.</summary>
@@ -40,7 +40,7 @@ internal sealed class BlobNetwork(
 
     public long MaxBlobBytes => sizes.Parameters.MaxBlobSize;
 
-    public bool IsCompact(BlobId blob) => account.IsCompact(blob);
+    public bool HasColumns(BlobId blob) => account.EncodingOf(blob) != BucketEncoding.Full;
 
     /// <summary>
     /// Prepares a new blob. A single file becomes a plain blob. Several files are combined in the format that the plan specifies: a quilt
@@ -61,7 +61,7 @@ internal sealed class BlobNetwork(
 
     /// <summary>
     /// Makes one attempt to store a blob, and returns the locations of its files. Returns null if the blob could not be stored in the
-    /// compact encoding.
+    /// compact or balanced encoding.
     /// </summary>
     public async Task<Placement[]?> TryStoreAsync(NewBlob blob, bool isRetry, CancellationToken cancellationToken)
     {
@@ -75,6 +75,7 @@ internal sealed class BlobNetwork(
         {
             Epochs = usesSpare ? account.MaxEpochs : lifetime,
             Permanent = blob.Plan.LockedEpoch is not null,
+            Encoding = blob.Plan.Encoding.ToType(),
             Receiver = null,
             Share = false,
             Force = true,
@@ -96,7 +97,7 @@ internal sealed class BlobNetwork(
         BlobLocation location = new(blob.BlobId, blob.Id, Columns: null, blob.End.Value);
         return new Placement(location, RedStuffParameters.StorageUnits((long)blob.Storage.Size), bytes)
         {
-            Encoding = blob.EncodingType == EncodingType.Compact ? BucketEncoding.Compact : BucketEncoding.Full,
+            Encoding = blob.EncodingType.ToBucketEncoding(),
         };
     }
 
@@ -155,8 +156,8 @@ internal sealed class BlobNetwork(
         Publisher publisher = blob.IsInSeries ? _serialPublisher : _publisher;
         if (blob.Existing is { } metadata)
             return await publisher.StoreAgainAsync(metadata, blob.Source, request, cancellationToken);
-        return blob.Plan.Encoding == BucketEncoding.Compact
-            ? await compact.TryStoreAsync(publisher, blob.Source, request, cancellationToken)
+        return request.Encoding != EncodingType.RS2
+            ? await columns.TryStoreAsync(publisher, blob.Source, request, cancellationToken)
             : await publisher.StoreAsync(blob.Source, request, publisher.Now(), cancellationToken);
     }
 

@@ -1,4 +1,3 @@
-using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -17,8 +16,8 @@ internal sealed class BlobSizes
     // Enough for a snapshot that contains only the column names and the rows of a few buckets.
     private const int SmallSnapshotBytes = 2048;
 
-    // Up to this size, the columns of a compact blob are short enough for a node to read a range from all of them with one seek.
-    private const long CompactExtentBytes = (12 << 20) - FrameCipher.FrameBytes;
+    // Up to this size, the columns of a blob are short enough for a node to read a range from all of them with one seek.
+    private const long ColumnExtentBytes = (12 << 20) - FrameCipher.FrameBytes;
 
     private readonly long _fullExtentBytes;
 
@@ -44,19 +43,16 @@ internal sealed class BlobSizes
 
     /// <summary>Returns the maximum number of plaintext bytes in one new blob.</summary>
     public long ExtentBytes(BucketEncoding encoding) =>
-        encoding == BucketEncoding.Compact ? Math.Min(_fullExtentBytes, CompactExtentBytes) : _fullExtentBytes;
+        encoding != BucketEncoding.Full ? Math.Min(_fullExtentBytes, ColumnExtentBytes) : _fullExtentBytes;
 
     /// <summary>Returns the number of content bytes that cost as much as a blob's metadata.</summary>
     public long MetadataCost(BucketEncoding encoding) =>
-        (long)(EncodedLength(0, encoding) / (encoding == BucketEncoding.Compact ? 1.5 : 4.5));
+        (long)(EncodedLength(0, encoding) / encoding switch { BucketEncoding.Compact => 1.5, BucketEncoding.Balanced => 2.1, _ => 4.5 });
 
     /// <summary>Returns the size below which a blob is worth merging. The slivers of a larger blob are over 75 % of its charge.</summary>
     public long SmallBytes(BucketEncoding encoding) => Math.Min(MetadataCost(encoding) * 7 / 2, ExtentBytes(encoding) / 2);
 
-    public static EncodingType TypeOf(BucketEncoding encoding) =>
-        encoding == BucketEncoding.Compact ? EncodingType.Compact : EncodingType.RS2;
-
-    public long EncodedLength(long length, BucketEncoding encoding) => Parameters.EncodedLength(length, TypeOf(encoding));
+    public long EncodedLength(long length, BucketEncoding encoding) => Parameters.EncodedLength(length, encoding.ToType());
 
     /// <summary>Returns the total encoded size of content that is split into blobs of the given size.</summary>
     public long EncodedTotal(long length, long blobBytes, BucketEncoding encoding)
@@ -67,10 +63,10 @@ internal sealed class BlobSizes
 
     /// <summary>Returns the size of the slivers of some content, without any metadata.</summary>
     public long SliverBytes(long contentBytes, BucketEncoding encoding) =>
-        (long)(contentBytes * SpaceMeter.ExpansionOf(Parameters, TypeOf(encoding)));
+        (long)(contentBytes * SpaceMeter.ExpansionOf(Parameters, encoding.ToType()));
 
     public long ContentBytes(long sliverBytes, BucketEncoding encoding) =>
-        (long)(sliverBytes / SpaceMeter.ExpansionOf(Parameters, TypeOf(encoding)));
+        (long)(sliverBytes / SpaceMeter.ExpansionOf(Parameters, encoding.ToType()));
 
     /// <summary>Estimates the disk space of some blobs. Their metadata is charged for each shard, but each node stores it once.</summary>
     public long DiskBytes(long contentBytes, long blobs, BucketEncoding encoding, int nodes)

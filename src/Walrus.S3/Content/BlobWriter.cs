@@ -17,7 +17,7 @@ namespace Walrus.S3.Content;
 /// <item><c>CatalogSnapshots</c> frees space by deleting blobs, and stores nothing to do so.</item>
 /// </list>
 /// </remarks>
-internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, CompactStores compact)
+internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, ColumnStores columns)
 {
     // Several attempts may be needed, because other processes can take the space that was freed for this write.
     private const int MaxAttempts = 8;
@@ -37,11 +37,14 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Comp
     /// <summary>Stores a blob in the planned encoding, or falls back to the full encoding. Returns when the blob is certified.</summary>
     public async Task<Placement[]> StoreAsync(NewBlob blob, CancellationToken cancellationToken)
     {
-        bool isPossible = blob.Plan.Encoding == BucketEncoding.Full || await compact.FindObstacleAsync(cancellationToken) is null;
+        BucketEncoding encoding = blob.Plan.Encoding;
+        bool isPossible = await columns.FindObstacleAsync(encoding, cancellationToken) is null;
         if (isPossible && await TryStoreAsync(blob, cancellationToken) is { } placements)
             return placements;
-        if (blob.Plan.CanWait)
-            throw S3Exception.ServiceUnavailable($"A compact blob could not be stored: {compact.FallbackCause}");
+
+        // A blob that is registered again cannot change its encoding.
+        if (blob.Plan.CanWait || blob.Existing is not null)
+            throw S3Exception.ServiceUnavailable($"A {encoding.ToName()} blob could not be stored: {columns.FindFallbackCause(encoding)}");
 
         // Fall back to the full encoding. Any storage that the failed attempt reserved is reused.
         StorePlan fallback = blob.Plan with { Encoding = BucketEncoding.Full, Grows = blob.Plan.Purpose == StorePurpose.Purge };

@@ -38,7 +38,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
             : relay.RunAsync(pieces.Select(piece => Describe(piece.Segment, piece.Extent)), sink, cancellationToken);
 
         (long, bool, Relay.Copy) Describe(Segment segment, Extent extent) => (
-            segment.Length, extent.Location is { } place && network.IsCompact(place.Blob),
+            segment.Length, extent.Location is { } place && network.HasColumns(place.Blob),
             (inTurn, turn, stop) => BorrowingAfter(turn).CopySegmentAsync(segment, extent, inTurn, stop));
     }
 

@@ -15,14 +15,14 @@ namespace Walrus.S3.Content;
 /// </summary>
 internal sealed class ContentStore(
     S3Setup setup, CatalogDatabase catalog, StoreBudget budget, BlobAccount account, BlobWriter writer, QuiltBatcher quilts,
-    BlobSizes sizes, Traffic traffic, LockTerms terms, SpoolSpace space, NetworkClock clock)
+    BlobSizes sizes, Traffic traffic, LockTerms terms, PermanentBlobs permanent, SpoolSpace space, NetworkClock clock)
 {
     private const long MaxQuiltFileBytes = 16 << 20, MaxPackFileBytes = 4 << 20, MaxBodyBytes = 1L << 40;
 
     // When a request body spans several blobs, the next blob is encoded while the previous one is written.
     private const int ConcurrentStores = 2;
 
-    // The later buffers of a full body get less memory. They are larger and wait longer than compact ones, so they spill to disk.
+    // The later buffers of a full body get less memory. They are larger and wait longer than the others, so they spill to disk.
     private const int BufferMemory = 32 << 20;
 
     private readonly ConcurrencyLimiter _uploads = Limiters.Create(setup.Gateway.Limits.Uploads);
@@ -33,7 +33,10 @@ internal sealed class ContentStore(
     {
         public bool Encrypts => Plan.IsEncrypted;
 
-        public bool IsCompact => Plan.Encoding == BucketEncoding.Compact;
+        public bool HasColumns => Plan.Encoding != BucketEncoding.Full;
+
+        /// <summary>The epoch until which each blob is locked once it is stored. Such a body shares no blob.</summary>
+        public long? LockedAfterStore { get; init; }
     }
 
     /// <summary>Starts to store a body of at most <paramref name="length"/> bytes, for a version with these attributes.</summary>
@@ -43,9 +46,14 @@ internal sealed class ContentStore(
             throw new S3Exception(400, "EntityTooLarge", "One request may store 1 TiB at most. Use a multipart upload.");
         bool encrypts = bucket.Encrypts(version);
         long? lockedEpoch = encrypts && version.CompliantUntil is { } until ? terms.EpochAfter(until) : null;
-        BucketEncoding encoding = lockedEpoch is null ? bucket.Encoding : BucketEncoding.Full;
-        Target target = new(bucket, new StorePlan(StorePurpose.Upload, encoding) { LockedEpoch = lockedEpoch, IsEncrypted = encrypts });
-        StoreBudget.Admission admission = await budget.AdmitAsync(length, target.Plan);
+        BucketEncoding encoding = lockedEpoch is null || bucket.Encoding == BucketEncoding.Balanced ? bucket.Encoding : BucketEncoding.Full;
+        StorePlan plan = new(StorePurpose.Upload, encoding) { LockedEpoch = lockedEpoch, IsEncrypted = encrypts };
+        StoreBudget.Admission admission = await budget.AdmitAsync(length, plan);
+
+        // A balanced blob is deletable at first, so that it can fall back to a full one.
+        Target target = lockedEpoch is not null && encoding == BucketEncoding.Balanced
+            ? new(bucket, plan with { LockedEpoch = null }) { LockedAfterStore = lockedEpoch }
+            : new(bucket, plan);
         if (_uploads.TryEnter() is not { } slot)
         {
             admission.Dispose();
@@ -75,7 +83,7 @@ internal sealed class ContentStore(
     private ExtentBuffer CreateBuffer(Target target, bool isFirst)
     {
         traffic.Count();
-        int memoryBytes = isFirst || target.IsCompact ? BufferMemory : BlobSpool.DefaultMemoryThreshold;
+        int memoryBytes = isFirst || target.HasColumns ? BufferMemory : BlobSpool.DefaultMemoryThreshold;
         return new ExtentBuffer(space, target.Encrypts ? setup.Key : null, memoryBytes);
     }
 
@@ -85,7 +93,8 @@ internal sealed class ContentStore(
         {
             Extent extent = await buffer.CloseAsync();
             NewBlob blob = new(buffer.Bytes, target.Plan) { IsInSeries = true };
-            NewExtent stored = new(extent, buffer.Length, (await writer.StoreAsync(blob, cancellationToken))[0]);
+            Placement placement = (await writer.StoreAsync(blob, cancellationToken))[0];
+            NewExtent stored = new(extent, buffer.Length, await LockAsync(target, placement, cancellationToken));
             await ProtectAsync(target.Bucket, [stored], cancellationToken);
             return stored;
         }
@@ -101,9 +110,33 @@ internal sealed class ContentStore(
             return new NewExtent(extent with { Data = data }, buffer.Length, Placement: null);
         }
 
-        return new NewExtent(extent, buffer.Length, buffer.Length <= (target.IsCompact ? MaxPackFileBytes : MaxQuiltFileBytes)
-            ? await quilts.StoreAsync(new QuiltBatcher.File(target.Bucket.Id, buffer.Bytes, target.Plan))
-            : (await writer.StoreAsync([buffer.Bytes], target.Plan, cancellationToken))[0]);
+        if (target.LockedAfterStore is null && buffer.Length <= (target.HasColumns ? MaxPackFileBytes : MaxQuiltFileBytes))
+        {
+            QuiltBatcher.File file = new(target.Bucket.Id, buffer.Bytes, target.Plan);
+            return new NewExtent(extent, buffer.Length, await quilts.StoreAsync(file));
+        }
+
+        Placement placement = (await writer.StoreAsync([buffer.Bytes], target.Plan, cancellationToken))[0];
+        return new NewExtent(extent, buffer.Length, await LockAsync(target, placement, cancellationToken));
+    }
+
+    /// <summary>
+    /// Replaces a deletable blob with a permanent one, if the target asks for that. This must happen before the version is committed,
+    /// because a locked version cannot be taken back if there is no room for it.
+    /// </summary>
+    private async ValueTask<Placement> LockAsync(Target target, Placement stored, CancellationToken cancellationToken)
+    {
+        if (target.LockedAfterStore is not { } lockedEpoch)
+            return stored;
+
+        try
+        {
+            return (await permanent.AdoptAsync(stored.Location.Blob, lockedEpoch, cancellationToken)).At(stored.Location.Columns);
+        }
+        finally
+        {
+            await catalog.AbandonAsync([stored]);
+        }
     }
 
     /// <summary>Allows the blobs of a failed upload to be deleted immediately, so that other writes can reuse their space.</summary>

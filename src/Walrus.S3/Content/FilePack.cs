@@ -3,7 +3,7 @@ using Walrus.Core.Encoding;
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Concatenates non-empty files without an index or padding; the catalog has their offsets. In a compact blob, a small file then occupies
+/// Concatenates non-empty files without an index or padding; the catalog has their offsets. In a column blob, a small file then occupies
 /// a few adjacent columns of one row, which one node can usually deliver with one seek.
 /// </summary>
 internal sealed class FilePack : IBlobSource

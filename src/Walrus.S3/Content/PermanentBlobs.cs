@@ -34,12 +34,17 @@ internal sealed class PermanentBlobs(
     /// <summary>
     /// Returns the placement of a permanent blob of the given size, regardless of its owner, or null if the network has no permanent copy.
     /// </summary>
-    public Placement? Place(BlobId blob, long size, long lockedEpoch) => Find(blob) is { } found
-        ? new Placement(new BlobLocation(blob, found.Id, Columns: null, found.End.Value), sizes.UnitsOfBlob(size), size)
+    public Placement? Place(BlobId blob, long size, long lockedEpoch)
+    {
+        if (Find(blob) is not { } found)
+            return null;
+        BucketEncoding encoding = account.EncodingOf(blob);
+        return new Placement(new BlobLocation(blob, found.Id, Columns: null, found.End.Value), sizes.UnitsOfBlob(size, encoding), size)
         {
+            Encoding = encoding,
             LockedEpoch = lockedEpoch,
-        }
-        : null;
+        };
+    }
 
     /// <summary>
     /// Registers a permanent blob object for a certified blob in this account. The bytes are uploaded only if nodes lack them.
@@ -85,7 +90,8 @@ internal sealed class PermanentBlobs(
     {
         VerifiedBlobMetadata metadata = await network.FindMetadataAsync(blob, cancellationToken);
         AbsentBytes absent = new(metadata.UnencodedLength);
-        NewBlob again = new(absent, new StorePlan(StorePurpose.Lock) { LockedEpoch = lockedEpoch }) { Existing = metadata };
+        StorePlan plan = new(StorePurpose.Lock, metadata.EncodingType.ToBucketEncoding()) { LockedEpoch = lockedEpoch };
+        NewBlob again = new(absent, plan) { Existing = metadata };
         try
         {
             return await writer.StoreAsync(again, cancellationToken);

@@ -29,22 +29,22 @@ internal sealed class Relay
     public delegate Task Copy(ByteSink sink, Task turn, CancellationToken cancellationToken);
 
     public async Task RunAsync(
-        IEnumerable<(long Length, bool IsCompact, Copy Copy)> segments, ByteSink sink, CancellationToken cancellationToken)
+        IEnumerable<(long Length, bool HasColumns, Copy Copy)> segments, ByteSink sink, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Leg? latest = null;
         bool mayOverlap = false;
         try
         {
-            foreach ((long length, bool isCompact, Copy copy) in segments)
+            foreach ((long length, bool hasColumns, Copy copy) in segments)
             {
                 Task before = latest?.Done ?? Task.CompletedTask;
-                bool startsEarly = latest is not null && ((mayOverlap && isCompact) || await latest.NearsEndAsync());
+                bool startsEarly = latest is not null && ((mayOverlap && hasColumns) || await latest.NearsEndAsync());
                 using Permit? permit = startsEarly ? TryTakePermit() : null;
 
-                // Load two compact blobs at a time, so that one is fetched while the other is decoded. Blobs with the full encoding need
+                // Load two column blobs at a time, so that one is fetched while the other is decoded. Blobs with the full encoding need
                 // too much memory for that. The first blob loads alone until it is nearly sent, so that the response starts sooner.
-                mayOverlap = isCompact && latest is not null;
+                mayOverlap = hasColumns && latest is not null;
                 if (permit is null)
                     await before;
                 latest = new Leg(length, copy, before, sink, stop.Token);

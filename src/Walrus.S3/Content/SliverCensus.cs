@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Epochs;
+using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
 
@@ -19,7 +21,7 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
     /// <summary>Returns the problem if the nodes lack too many slivers of a blob. Otherwise returns null.</summary>
     public async Task<BlobTrouble?> CheckAsync(BlobId blob, CancellationToken cancellationToken)
     {
-        Subject subject = new(blob, committees.For(blob), account.IsCompact(blob));
+        Subject subject = new(blob, committees.For(blob), account.EncodingOf(blob).ToType());
         CommitteeSnapshot committee = subject.Committee;
         SliverInventory?[] answers = await ListAsync(subject, committee.Members, cancellationToken);
         int shards = committee.Parameters.Shards, held = 0;
@@ -32,9 +34,8 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
                 held += committee.PairsOf(member, blob).Count(pair => subject.Axes.All(axis => answer.Contains(pair, axis)));
         }
 
-        // A blob with the full encoding is healthy if a quorum of shards has it. A compact blob has less redundancy, so every shard must
-        // have it.
-        if (subject.IsCompact ? held == shards : ShardWeights.IsQuorum(held, shards))
+        // A blob is healthy if it could get a certificate again.
+        if (held >= committee.Parameters.ShardsToCertify(subject.Encoding))
             return null;
 
         bool isLost = !subject.MayBeReadable(answers, unknown)
@@ -80,17 +81,16 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
         return inventory;
     }
 
-    private sealed record Subject(BlobId Blob, CommitteeSnapshot Committee, bool IsCompact)
+    private sealed record Subject(BlobId Blob, CommitteeSnapshot Committee, EncodingType Encoding)
     {
-        /// <summary>The axes to check. A compact blob has only primary slivers, which are its columns.</summary>
-        public Axis[] Axes { get; } = IsCompact ? [Axis.Primary] : [Axis.Primary, Axis.Secondary];
+        public ImmutableArray<Axis> Axes => Encoding.Axes();
 
         /// <summary>
         /// The nodes that have left the committee but may still have slivers. Their slivers count as available, because readers also query
         /// these nodes.
         /// </summary>
         public IEnumerable<CommitteeMember> FormerHolders =>
-            (Committee.Fallback?.Members ?? []).Concat(IsCompact ? Committee.FormerMembers : [])
+            (Committee.Fallback?.Members ?? []).Concat(Encoding.HasColumns() ? Committee.FormerMembers : [])
             .DistinctBy(static node => node.NodeId).Where(node => Committee.Find(node.NodeId) is null);
 
         /// <summary>
@@ -102,7 +102,7 @@ internal sealed class SliverCensus(BlobAccount account, ReadingCommittees commit
             return Axes.Any(axis =>
                 Enumerable.Range(0, parameters.Shards).Select(static pair => new SliverPairIndex((ushort)pair))
                     .Where(pair => answers.Any(answer => answer?.Contains(pair, axis) == true)).Union(unknown).Count()
-                >= (axis == Axis.Primary && !IsCompact ? parameters.PrimarySymbols : parameters.SecondarySymbols));
+                >= (axis == Axis.Primary ? parameters.ShardsToRead(Encoding) : parameters.SecondarySymbols));
         }
     }
 }

@@ -37,24 +37,26 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     /// <summary>The maximum number of times that merging rewrites a byte.</summary>
     public const int MaxMerges = 4;
 
-    /// <summary>The epoch in which the files' locks end, which makes the blob permanent. Such a blob must be full.</summary>
+    /// <summary>
+    /// The epoch in which the files' locks end, which makes the blob permanent. A new blob must then be full, because a failed attempt in
+    /// another encoding could not give up its registration.
+    /// </summary>
     public long? LockedEpoch { get; init; }
 
     /// <summary>Whether all files are encrypted, so that no one can link to them by a blob id or a quilt patch id.</summary>
     public bool IsEncrypted { get; init; }
 
     /// <summary>Whether several files are concatenated into a pack. Otherwise they form a quilt, which must be full.</summary>
-    public bool MakesPack { get => field || Encoding == BucketEncoding.Compact; init; }
+    public bool MakesPack { get => field || Encoding != BucketEncoding.Full; init; }
 
     /// <summary>
-    /// Whether this maintenance write increases the used space. That happens when it converts files to the full encoding, or when the old
-    /// blob must be kept for a backup.
+    /// Whether this maintenance write increases the used space. That happens when it converts files to a stronger encoding, or when the
+    /// old blob must be kept for a backup.
     /// </summary>
     public bool Grows { get; init; }
 
     /// <summary>
-    /// Whether the write can be retried later if the compact encoding is unavailable. Writes that cannot wait use the full encoding
-    /// instead.
+    /// Whether the write can be retried later if its encoding is unavailable. Writes that cannot wait use the full encoding instead.
     /// </summary>
     public bool CanWait => Purpose is StorePurpose.Rewrite or StorePurpose.Merge or StorePurpose.Conversion;
 

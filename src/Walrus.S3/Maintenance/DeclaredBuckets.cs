@@ -18,7 +18,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class DeclaredBuckets(
     S3Setup setup, CatalogDatabase catalog, CatalogFence fence, S3Health health, LedgerReplica replica, NetworkClock clock,
-    CompactStores compact, UpgradeGate gate, ILogger<DeclaredBuckets> logger) : IJob, IHostedService
+    ColumnStores columns, UpgradeGate gate, ILogger<DeclaredBuckets> logger) : IJob, IHostedService
 {
     private const string TaskName = "create buckets";
 
@@ -56,8 +56,8 @@ internal sealed partial class DeclaredBuckets(
         await fence.RequireCurrentAsync(cancellationToken);
         Bucket? before = await catalog.QueryAsync(db => db.FindBucketAsync(declared.Name));
         BucketEncoding encoding = declared.Encoding ?? before?.Encoding ?? setup.Settings.Encoding;
-        if (encoding == BucketEncoding.Compact && before?.Encoding != encoding)
-            await compact.RequireSupportAsync(cancellationToken);
+        if (before?.Encoding != encoding)
+            await columns.RequireSupportAsync(encoding, cancellationToken);
         if (declared.Webhooks is not [])
             await catalog.RequireUpgradeAsync("A notification configuration", cancellationToken);
 

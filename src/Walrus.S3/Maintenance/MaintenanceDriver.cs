@@ -1,8 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Orleans.Runtime.GrainDirectory;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -17,7 +19,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class MaintenanceDriver(
     IServiceProvider services, S3Setup setup, ISqlEngine engine, BlobAccount account, IGrainFactory grains, LedgerReplica replica,
-    NetworkClock clock, ILogger<MaintenanceDriver> logger) : IJob, IHostedLifecycleService
+    NetworkClock clock, ILogger<MaintenanceDriver> logger, IGrainDirectoryCache? addresses = null) : IJob, IHostedLifecycleService
 {
     private const string TaskName = "start";
     private const int MaxSlowBuckets = 4;
@@ -163,11 +165,11 @@ internal sealed partial class MaintenanceDriver(
         foreach (long bucket in buckets)
             hasWorked |= await keep(bucket).WaitAsync(cancellationToken);
         await Health.MeasureAsync();
-        await services.GetRequiredService<CompactStores>().ReportAsync(cancellationToken);
+        await services.GetRequiredService<ColumnStores>().ReportAsync(cancellationToken);
         return hasWorked;
     }
 
-    private Task<bool> KeepAsync(long bucket) => grains.GetGrain<IBucketGrain>(bucket).KeepAsync();
+    private Task<bool> KeepAsync(long bucket) => grains.GetGrain<IBucketGrain>(bucket).ForgetAddress(addresses).KeepAsync();
 
     private async Task<bool> KeepBrieflyAsync(long bucket)
     {

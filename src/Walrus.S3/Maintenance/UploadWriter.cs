@@ -9,8 +9,8 @@ namespace Walrus.S3.Maintenance;
 
 /// <summary>Stores the blobs that clients upload. If the network is full, an upload waits while space is freed for it.</summary>
 internal sealed class UploadWriter(
-    BlobNetwork network, StoreBudget budget, CompactStores compact, RoomMaker room, BlobRewriter rewriter, NetworkClock clock,
-    CatalogDatabase catalog) : BlobWriter(network, budget, compact)
+    BlobNetwork network, StoreBudget budget, ColumnStores columns, RoomMaker room, BlobRewriter rewriter, NetworkClock clock,
+    CatalogDatabase catalog) : BlobWriter(network, budget, columns)
 {
     // How long an upload waits for free space. S3 clients usually time out after 60 seconds.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

@@ -21,14 +21,18 @@ internal sealed class VersionLocker(
     /// <summary>The number of locks per batch, which is enough to fill their quilts.</summary>
     public const int LocksAtOnce = 200;
 
-    // Encrypting, moving and recording take one step each. More steps are needed only if the version is changed concurrently.
+    // Encrypting, moving, adopting and recording take one step each. More are needed only if the version is changed concurrently.
     private const int MaxSteps = 8;
 
     // The size of a small file's lock record with the maximum metadata and tags.
     private const int SmallRecordBytes = 16 << 10;
 
     /// <summary>A lock that is pending or has ended, with the extents of its version and of its records so far.</summary>
-    private sealed record Work(LockRow Lock, StoredObject? Version, List<Extent> Extents, List<Extent> Records);
+    private sealed record Work(LockRow Lock, StoredObject? Version, List<Extent> Extents, List<Extent> Records)
+    {
+        /// <summary>The ids of the extents that follow the encoding of a balanced bucket. The others are locked in full blobs.</summary>
+        public required HashSet<long> Balanced { get; init; }
+    }
 
     private DateTimeOffset Now => clock.Calendar.GetUtcNow();
 
@@ -79,7 +83,12 @@ internal sealed class VersionLocker(
 
         List<Extent> extents = await db.FindExtentsAsync(version?.Segments.Select(static segment => segment.Extent) ?? []);
         extents.Sort(static (left, right) => left.Id.CompareTo(right.Id));
-        return new Work(row, version, extents, await db.FindExtentsAsync(row.Records));
+        BucketEncodings encodings = await BucketEncodings.ReadAsync(db);
+        List<OwnedExtent> owned = await db.FindOwnersAsync(extents.Select(static extent => extent.Id));
+        return new Work(row, version, extents, await db.FindExtentsAsync(row.Records))
+        {
+            Balanced = [.. from extent in owned where encodings[extent.Owner] == BucketEncoding.Balanced select extent.Id],
+        };
     }
 
     private bool IsLocked([NotNullWhen(true)] StoredObject? version) => version?.Summary.Attributes.CompliantUntil > Now;
@@ -88,7 +97,8 @@ internal sealed class VersionLocker(
     private async Task EndLockAsync(Work work, CancellationToken cancellationToken)
     {
         IEnumerable<Extent> unowned = work.Extents.Where(
-            extent => CanStay(extent) && !account.Holds(extent.Location!.Object) && permanent.Find(extent.Location.Blob) is not null);
+            extent => CanStay(extent, work) && !account.Holds(extent.Location!.Object)
+                && permanent.Find(extent.Location.Blob) is not null);
         await AdoptAsync(work.Lock.Bucket, unowned, lockedEpoch: 0, cancellationToken);
         await catalog.WriteAsync(
             async db =>
@@ -118,31 +128,41 @@ internal sealed class VersionLocker(
         List<Extent> loose = work.Extents.FindAll(extent => !permanent.Holds(extent.Location));
         if (!bucket.Encrypts(attributes))
             await objects.EncryptAsync(bucket, work.Version, cancellationToken);
-        else if (loose is [] || (loose is [var only] && FitsBesideRecord(only)))
+        else if (loose is [] || (loose is [var only] && FitsBesideRecord(only, work)))
             return await RecordAsync(bucket, work, loose.SingleOrDefault(), cancellationToken);
         else
-            await MakePermanentAsync(bucket.Id, loose, terms.EpochAfter(attributes.CompliantUntil!.Value), cancellationToken);
+            await MakePermanentAsync(work, loose, terms.EpochAfter(attributes.CompliantUntil!.Value), cancellationToken);
         return false;
     }
 
-    private bool FitsBesideRecord(Extent extent) =>
-        !CanStay(extent) && extent.Length <= S3Settings.MaxInlineBytes && sizes.FitsOneQuilt([extent.Length, SmallRecordBytes]);
+    private bool FitsBesideRecord(Extent extent, Work work) =>
+        !CanStay(extent, work) && extent.Length <= S3Settings.MaxInlineBytes && sizes.FitsOneQuilt([extent.Length, SmallRecordBytes]);
 
     /// <summary>
-    /// Returns whether an extent can stay in its blob. A full blob that holds nothing else, or that is already permanent under another
-    /// owner, only needs to be registered again.
+    /// Returns whether an extent can stay in its blob. A blob that holds nothing else, or that is already permanent under another owner,
+    /// only needs to be registered again. A compact blob is never made permanent, and a balanced one only for a balanced bucket.
     /// </summary>
-    private bool CanStay(Extent extent) => extent.Location is { Offset: null } place && !account.IsCompact(place.Blob)
-        && (place.Columns is null || permanent.Find(place.Blob) is not null);
+    private bool CanStay(Extent extent, Work work) => extent.Location is { Offset: null } place && account.EncodingOf(place.Blob) switch
+    {
+        BucketEncoding.Full => place.Columns is null || permanent.Find(place.Blob) is not null,
+        BucketEncoding.Balanced => work.Balanced.Contains(extent.Id) || permanent.Find(place.Blob) is not null,
+        _ => false,
+    };
 
-    private async Task MakePermanentAsync(long bucket, List<Extent> loose, long lockedEpoch, CancellationToken cancellationToken)
+    private async Task MakePermanentAsync(Work work, List<Extent> loose, long lockedEpoch, CancellationToken cancellationToken)
     {
         if (loose.Any(extent => extent.Location is { } place && network.IsBlocked(place.Blob)))
             throw S3Exception.AccessDenied("This object's blob is blocked.");
-
-        ILookup<bool, Extent> staying = loose.ToLookup(CanStay);
+        long bucket = work.Lock.Bucket;
+        ILookup<bool, Extent> staying = loose.ToLookup(extent => CanStay(extent, work));
         await AdoptAsync(bucket, staying[true], lockedEpoch, cancellationToken);
-        await mover.LockAsync(bucket, staying[false], lockedEpoch, cancellationToken);
+
+        // The next step adopts the blobs of the isolated files.
+        ILookup<bool, Extent> isolated = staying[false].ToLookup(
+            extent => work.Balanced.Contains(extent.Id) && extent.Length > S3Settings.MaxInlineBytes);
+        foreach (Extent file in isolated[true])
+            await mover.IsolateAsync(bucket, file, cancellationToken);
+        await mover.LockAsync(bucket, isolated[false], lockedEpoch, cancellationToken);
     }
 
     private Task AdoptAsync(long bucket, IEnumerable<Extent> extents, long lockedEpoch, CancellationToken cancellationToken) =>

@@ -119,8 +119,8 @@ internal sealed class ChunkSource(ClientDependencies parts)
         bool fits = bytes.Length <= encoding.MaxBlobSize;
         if (!fits || IdOf(bytes, encoding) != id)
         {
-            // A compact blob is never the root of a collection.
-            return fits && IdOf(bytes, encoding, EncodingType.Compact) == id
+            // Only a full blob can be the root of a collection.
+            return fits && (IdOf(bytes, encoding, EncodingType.Compact) == id || IdOf(bytes, encoding, EncodingType.Balanced) == id)
                 ? (null, bytes.Length)
                 : throw new WalrusException(WalrusError.VerificationFailed, $"The gateway sent bytes that do not match blob {id}.");
         }

@@ -3,8 +3,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Sdk;
 
-/// <summary>A gateway's maximum blob sizes for uploads and for downloads, and whether it supports compactly encoded collections.</summary>
-internal sealed record GatewayLimits(long Accepted, long Served, bool HasCompactPacks)
+/// <summary>A gateway's maximum blob sizes for uploads and for downloads, and the encodings that it supports for collections.</summary>
+internal sealed record GatewayLimits(long Accepted, long Served, bool HasCompactPacks, bool HasBalancedPacks)
 {
     // With smaller packs, most of the cost would be overhead.
     private const long MinPackBytes = 1 << 20;
@@ -16,17 +16,19 @@ internal sealed record GatewayLimits(long Accepted, long Served, bool HasCompact
         HoldingsBody stated = await new Holdings(parts).GetAsync([default(BlobId)], cancellationToken).ConfigureAwait(false);
         bool uploadsToNodes = parts is { Verified: not null, Account: not null };
         long accepted = uploadsToNodes ? long.MaxValue : BytesOf(stated.MaxBodySize);
-        return new GatewayLimits(accepted, BytesOf(stated.MaxBlobSize), stated.CompactPacks is true);
+        return new GatewayLimits(accepted, BytesOf(stated.MaxBlobSize), stated.CompactPacks is true, stated.BalancedPacks is true);
 
         static long BytesOf(Amount? limit) => long.CreateSaturating(limit?.Value ?? ulong.MaxValue);
     }
 
     public void RequireSupported(EncodingType encoding)
     {
-        if (encoding != EncodingType.Compact || HasCompactPacks)
+        if (encoding switch { EncodingType.Compact => HasCompactPacks, EncodingType.Balanced => HasBalancedPacks, _ => true })
             return;
-        const string Cause = "Compact collections need a gateway of release 1.4, on a network that has adopted compact blobs.";
-        throw new WalrusException(WalrusError.Refused, $"{Cause} Nothing was stored. Choose the full encoding, or another gateway.");
+        string release = encoding == EncodingType.Compact ? "1.4" : "1.5";
+        string cause =
+            $"{encoding} collections need a gateway of release {release}, on a network that has adopted {encoding.ToName()} blobs.";
+        throw new WalrusException(WalrusError.Refused, $"{cause} Nothing was stored. Choose the full encoding, or another gateway.");
     }
 
     public void RequireAccepted(long[] sizes) => Require(sizes.Max(), Accepted, "--max-body-size");

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using Walrus.Client.Collections;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Ledger.Publishing;
 
 namespace Walrus.Sdk;
@@ -222,7 +223,7 @@ internal sealed class Publication
         HoldingBody[] packs = await FindUsableAsync(earlier.Blobs.Select(static blob => blob.Id), cancellationToken).ConfigureAwait(false);
         EncodingType[] known = [.. packs.Where(static pack => pack.EndEpoch is not null).Select(static pack => pack.GetEncoding())];
         if (_options.Encoding is null && known.Length > 0)
-            Encoding = known.Contains(EncodingType.Compact) ? EncodingType.Compact : EncodingType.RS2;
+            Encoding = EncodingSizes.WeakestFirst.First(known.Contains);
 
         HashSet<BlobId> pagePacks = [.. PageRef.PlacesOf(earlier.Pages).Select(static page => page.Blob)];
         return [.. _usable.Values.Where(HasWantedEncoding).Select(static pack => pack.BlobId)];
@@ -366,7 +367,7 @@ internal sealed class Publication
     {
         string owner = _parts.Account?.Address.ToString() ?? "gateway";
         string kind = _need.IsPermanent ? "permanent" : "deletable";
-        return $"collection/{owner}/{kind}/{(encoding == EncodingType.Compact ? "compact/" : "")}{digest}";
+        return $"collection/{owner}/{kind}/{(encoding == EncodingType.RS2 ? "" : $"{encoding.ToName()}/")}{digest}";
     }
 
     private async Task<BlobId> ComputeIdAsync(ReadOnlyMemory<byte> bytes, EncodingType encoding, CancellationToken cancellationToken)

@@ -1,4 +1,3 @@
-using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Sdk;
@@ -9,9 +8,8 @@ namespace Walrus.Sdk;
 /// </summary>
 internal sealed class PublishState
 {
-    // The state file uses a separate keyword for compact packs. Otherwise, an earlier release would mistake them for packs with the full
-    // encoding.
-    private const string FullPack = "pack", CompactPack = "compact-pack";
+    // The state file has a keyword for the packs of each encoding. Otherwise, an earlier release would mistake all of them for full packs.
+    private const string FullPack = "pack", OtherPack = "-pack";
 
     private readonly string? _path;
     private readonly string _epochs;
@@ -31,9 +29,9 @@ internal sealed class PublishState
                 End = epoch;
             else if (words is ["encoding", string name])
                 Encoding = EncodingNames.Find(name);
-            else if (words is [FullPack or CompactPack, var key, var id]
+            else if (words is [var kind, var key, var id] && FindEncodingOf(kind) is { } encoding
                 && Bytes32.TryParse(key, out Bytes32 digest) && BlobId.TryParse(id, out BlobId blob))
-                _packs[(digest, words[0] == CompactPack ? EncodingType.Compact : EncodingType.RS2)] = blob;
+                _packs[(digest, encoding)] = blob;
         }
     }
 
@@ -53,15 +51,19 @@ internal sealed class PublishState
     public void Begin(Epoch end) => Append($"end {end} after {_epochs}");
 
     public void AddPack(Bytes32 digest, EncodingType encoding, BlobId blob) =>
-        Append($"{(encoding == EncodingType.Compact ? CompactPack : FullPack)} {digest} {blob}");
+        Append($"{(encoding == EncodingType.RS2 ? FullPack : encoding.ToName() + OtherPack)} {digest} {blob}");
 
     public void Finish(BlobId collection, EncodingType encoding)
     {
         if (_path is null)
             return;
-        File.WriteAllText($"{_path}.new", $"collection {collection}\nencoding {EncodingNames.Of(encoding)}");
+        File.WriteAllText($"{_path}.new", $"collection {collection}\nencoding {encoding.ToName()}");
         File.Move($"{_path}.new", _path, overwrite: true);
     }
+
+    private static EncodingType? FindEncodingOf(string keyword) => keyword == FullPack ? EncodingType.RS2
+        : keyword.EndsWith(OtherPack, StringComparison.Ordinal) ? EncodingNames.Find(keyword[..^OtherPack.Length])
+        : null;
 
     private void Append(string line)
     {

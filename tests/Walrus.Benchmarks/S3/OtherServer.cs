@@ -52,9 +52,9 @@ internal static class OtherServer
                 // Earlier objects are deleted, because merging them in the background would slow down both servers.
                 foreach (Side side in sides)
                     await side.DeleteObjectsAsync();
-                await CompareAsync(options.IsCompact ? load with { Goal = load.CompactGoal ?? load.Goal } : load, sides);
-                if (options.IsCompact)
-                    await s3.RequireCompactAsync("bench");
+                await CompareAsync(options.HasColumns ? load with { Goal = load.CompactGoal ?? load.Goal } : load, sides);
+                if (options.HasColumns)
+                    await s3.RequireNoFallbackAsync("bench");
             }
         }
         finally

@@ -65,15 +65,15 @@ internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOpti
         {
             foreach (ObjectSet set in (ObjectSet[])[Small, Parts, Large])
                 await StoreAsync(set);
-            if (options.IsCompact)
-                await s3.RequireCompactAsync(ours.Bucket);
+            if (options.HasColumns)
+                await s3.RequireNoFallbackAsync(ours.Bucket);
             s3.Server.ResetPeakMemory();
             await CompareAsync("", static floors => floors.NoneGone);
             await WithoutAsync(ours, Downloads.Failing[..3], async () =>
             {
                 await WithoutAsync(
                     minio, Downloads.Failing[..3], () => CompareAsync("three gone: ", static floors => floors.ThreeGone));
-                if (!options.IsCompact)
+                if (!options.HasColumns)
                     await WithoutAsync(ours, Downloads.Failing[3..], MeasureWithSixGoneAsync);
             });
             S3Benchmark.Print("peak memory during the reads", $"{s3.Server.PeakMemory() / Megabyte} MB", "", "", isMet: true);
@@ -124,7 +124,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOpti
         {
             Figure[] medians = await MeasureInTurnsAsync(load, ours, minio);
             double ratio = medians[0].Value / medians[1].Value;
-            double? floor = floorOf(options.IsCompact ? load.Compact : load.Full);
+            double? floor = floorOf(options.HasColumns ? load.Compact : load.Full);
             string goal = floor is null ? "" : $"{(load.Unit == Unit.Rate ? '≥' : '≤')} {floor} times";
             bool isMet = floor is null || (load.Unit == Unit.Rate ? ratio >= floor : ratio <= floor);
             S3Benchmark.Print($"{state}{load}", $"{medians[0]}, {ratio:F2} times", $"MinIO: {medians[1]}", goal, isMet);
@@ -188,7 +188,7 @@ internal sealed class Outages(OutageSide ours, OutageSide minio, S3BenchmarkOpti
         double rate = 1000 * megabytes / S3Benchmark.MedianMs(times), minioRate = 1000 * megabytes / S3Benchmark.MedianMs(minioTimes);
         S3Benchmark.Print(
             "healing, MB of objects a second", $"{rate:F0}, {rate / minioRate:F2} times", $"MinIO: {minioRate:F0}",
-            options.IsCompact ? $"≥ {CompactHealingFloor} times" : "", rate >= CompactHealingFloor * minioRate);
+            options.HasColumns ? $"≥ {CompactHealingFloor} times" : "", rate >= CompactHealingFloor * minioRate);
     }
 
     /// <summary>Measures a client that alternates between writing and reading 1 MB while a node heals.</summary>

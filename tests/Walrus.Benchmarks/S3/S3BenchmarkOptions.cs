@@ -22,8 +22,13 @@ internal sealed record S3BenchmarkOptions
 
     public string[] Loads { get; private init; } = AllLoads;
 
-    /// <summary>Whether the bucket is compact. The goals are then those for MinIO with three parity drives.</summary>
-    public bool IsCompact { get; init; }
+    /// <summary>The bucket's encoding.</summary>
+    public string Encoding { get; init; } = "full";
+
+    /// <summary>
+    /// Whether the bucket is compact or balanced. The goals are then those for MinIO with three parity drives, or with five, respectively.
+    /// </summary>
+    public bool HasColumns => Encoding != "full";
 
     public string Server { get; private init; } = Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll");
 
@@ -62,7 +67,7 @@ internal sealed record S3BenchmarkOptions
     {
         ["--rows", string rows] => options with { Rows = Choose(rows, S3Benchmark.Rows.Keys) },
         ["--loads", string loads] => options with { Loads = Choose(loads, AllLoads) },
-        ["--encoding", string encoding] => options with { IsCompact = Choose(encoding, ["compact", "full"]) is ["compact"] },
+        ["--encoding", string encoding] => options with { Encoding = Choose(encoding, ["full", "balanced", "compact"]).Single() },
         ["--other", string url] => options with { Other = Url(url) },
         ["--other-drives", string folder] => options with { OtherDrives = folder },
         ["--other-pid", string number] => options with { OtherProcess = Number(number) },

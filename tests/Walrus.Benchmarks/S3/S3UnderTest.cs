@@ -24,7 +24,7 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         try
         {
             S3UnderTest s3 = new(server, options, ReadVariables(folder));
-            await s3.CreateBucketAsync("bench", options.IsCompact ? "compact" : "full");
+            await s3.CreateBucketAsync("bench", options.Encoding);
 
             // Take the first catalog snapshot now, so that it does not run during the measurement.
             (await s3.SendAsync(HttpMethod.Post, "/_walrus/snapshot")).Dispose();
@@ -43,14 +43,14 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
 
     /// <summary>Starts a second server with the release that <c>--baseline</c> specifies.</summary>
     public Task<S3UnderTest> StartBaselineAsync() =>
-        StartAsync(Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15, Options with { IsCompact = false });
+        StartAsync(Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15, Options with { Encoding = "full" });
 
-    /// <summary>Throws if any put has fallen back to a full blob, because the figures would then not describe compact blobs.</summary>
-    public async Task RequireCompactAsync(string bucket)
+    /// <summary>Throws if any put has fallen back to a full blob, because the figures would then be wrong.</summary>
+    public async Task RequireNoFallbackAsync(string bucket)
     {
         S3StatusBody status = await GetStatusAsync();
         if (status.Buckets.Single(found => found.Name == bucket).Space is not { FullBytes: 0 })
-            throw new InvalidOperationException($"The bucket '{bucket}' does not consist of compact blobs. {status.Fallback}");
+            throw new InvalidOperationException($"The bucket '{bucket}' has full blobs. {status.Fallback ?? status.BalancedFallback}");
     }
 
     /// <summary>Stores 1 KB objects under new keys, or under the specified key. Returns the duration of each request.</summary>

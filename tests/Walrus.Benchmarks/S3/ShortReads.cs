@@ -25,7 +25,7 @@ internal static class ShortReads
         }
 
         await s3.Server.MeasureAsync(() => PackAsync(s3));
-        await s3.RequireCompactAsync("compact");
+        await s3.RequireNoFallbackAsync("compact");
         await CompareAsync(s3, "a packed file of 4 KB", bucket =>
         {
             int file = Random.Shared.Next(Files);

@@ -21,7 +21,8 @@ public sealed class StorageNodeLimitsTests : ApiFixture
     [InlineData(true)]
     public async Task Sliver_body_is_limited_to_the_maximum_sliver_length_plus_128_bytes(bool chunked)
     {
-        Assert.Equal(7 * 65534 + 128, SliverLimit);
+        // A balanced column can be a little longer than the longest primary sliver, because its last row is padded.
+        Assert.Equal(7 * 65534 + 140 + 128, SliverLimit);
         using HttpResponseMessage fits = await PutSliverAsync(SliverLimit, chunked);
         Assert.Equal(HttpStatusCode.Created, fits.StatusCode);
         Assert.Equal(Body(SliverLimit), Node.Received);

@@ -232,7 +232,8 @@ public sealed class CompactReadTests : ReadingNetwork
     public async Task A_wrong_row_hash_fails_only_that_row_and_blames_no_node()
     {
         BlobMetadata honest = Blob.Metadata.Metadata;
-        EncodedBlob forged = Blob.Under(new BlobMetadata(honest.UnencodedLength, honest.ColumnRoots, honest.RowHashes.SetItem(5, default)));
+        EncodedBlob forged = Blob.Under(
+            new(honest.EncodingType, honest.UnencodedLength, honest.ColumnRoots, honest.RowHashes.SetItem(5, default)));
         forged.StoreOn(Network);
 
         Assert.Equal(Blob.Bytes[..100], await ReadAsync(forged, new ByteRange(0, 100)));
@@ -244,7 +245,8 @@ public sealed class CompactReadTests : ReadingNetwork
     public async Task Only_the_strict_check_notices_a_wrong_root_of_an_unused_column()
     {
         BlobMetadata honest = Blob.Metadata.Metadata;
-        EncodedBlob forged = Blob.Under(new(honest.UnencodedLength, honest.ColumnRoots.SetItem(99, default), honest.RowHashes));
+        EncodedBlob forged = Blob.Under(
+            new(honest.EncodingType, honest.UnencodedLength, honest.ColumnRoots.SetItem(99, default), honest.RowHashes));
         forged.StoreOn(Network);
 
         Assert.Equal(Blob.Bytes, await ReadAsync(forged));

@@ -27,7 +27,8 @@ public sealed class CompactQuorumTests : IDisposable
         CommitteeSnapshot committee = new(new Epoch(1), parameters, _keys.Select(static (key, i) => new CommitteeMember(
             new ObjectId(key.PublicKey.Bytes.Span[..32]), $"node-{i}", new Uri($"http://{i}.test"), key.PublicKey.Bytes, [new(i)])));
         BlobEncoder encoder = new(parameters) { EncodingType = EncodingType.Compact };
-        _job = new(encoder.ComputeMetadata(new MemoryBlobSource(new byte[1])), BlobPersistence.Permanent, committee.Epoch, new(), _time);
+        BlobUploaderOptions options = new() { StallTimeout = StallTimeout };
+        _job = new(encoder.ComputeMetadata(new MemoryBlobSource(new byte[1])), BlobPersistence.Permanent, committee.Epoch, options, _time);
         _quorum = new(committee, _job, verifier: null);
     }
 

@@ -15,12 +15,14 @@ public sealed class CompactQuestionTests
     private static readonly ShardIndex Shard = new(3);
     private static readonly Round Mixed = new(10, [900, 7155, 100_000], seed: default);
 
-    [Fact]
-    public void Responses_and_commitments_match_the_test_vectors() =>
-        Assert.All(VectorFile.Load<KnownFile>("compact.json").Challenges, static known =>
+    [Theory]
+    [InlineData(EncodingType.Compact)]
+    [InlineData(EncodingType.Balanced)]
+    public void Responses_and_commitments_match_the_test_vectors(EncodingType type) =>
+        Assert.All(VectorFile.Load<KnownFile>($"{type.ToName()}.json").Challenges, known =>
         {
             ShardIndex shard = new(known.Shard);
-            Round round = new(known.NShards, known.Sizes, new Bytes32(Convert.FromHexString(known.Seed)));
+            Round round = new(known.NShards, known.Sizes, new Bytes32(Convert.FromHexString(known.Seed)), type);
             using ShardAnswering pairwise = new(new ChallengeQuestion(round.Question.Parameters, round.Question.Seed, []), shard);
             byte[] response = (pairwise.Finish() with { Compact = round.Answer(shard) }).ToBytes();
             ShardAnswers parsed = ShardAnswers.FromBytes(shard, known.NShards, response);
@@ -78,9 +80,9 @@ public sealed class CompactQuestionTests
     {
         private readonly Dictionary<BlobId, CompactBlob> _blobs;
 
-        public Round(int shards, IEnumerable<int> sizes, Bytes32 seed)
+        public Round(int shards, IEnumerable<int> sizes, Bytes32 seed, EncodingType type = EncodingType.Compact)
         {
-            _blobs = sizes.Select(size => CompactBlob.Of(shards, size)).ToDictionary(static blob => blob.Metadata.BlobId);
+            _blobs = sizes.Select(size => CompactBlob.Of(shards, size, type)).ToDictionary(static blob => blob.Metadata.BlobId);
             Question = new CompactQuestion(new(shards), seed, [.. _blobs.Keys.Order()]);
         }
 

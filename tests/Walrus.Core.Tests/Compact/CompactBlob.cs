@@ -8,21 +8,21 @@ using Walrus.Support.Vectors;
 
 namespace Walrus.Core.Tests.Compact;
 
-/// <summary>An encoded compact blob, with the content that the test vectors use for its size.</summary>
+/// <summary>An encoded compact or balanced blob, with the content that the test vectors use for its size.</summary>
 internal sealed record CompactBlob(byte[] Bytes, VerifiedBlobMetadata Metadata, Sliver[] Columns)
 {
     public CompactGeometry Geometry => Metadata.Geometry;
 
-    public static CompactBlob Of(int shards, int size)
+    public static CompactBlob Of(int shards, int size, EncodingType type = EncodingType.Compact)
     {
         byte[] bytes = new Content("xorshift32", Seed: (uint)size + 1).Bytes(size);
-        BlobEncoder encoder = EncoderFor(shards);
-        MemorySliverSink sink = new(encoder.Parameters, size, EncodingType.Compact, pairs: null);
+        BlobEncoder encoder = EncoderFor(shards, type);
+        MemorySliverSink sink = new(encoder.Parameters, size, type, pairs: null);
         VerifiedBlobMetadata metadata = encoder.Encode(new MemoryBlobSource(bytes), sink);
         return new(bytes, metadata, [.. Enumerable.Range(0, shards).Select(pair => sink[new SliverPairIndex(pair), Axis.Primary])]);
     }
 
-    public static BlobEncoder EncoderFor(int shards) => new(new RedStuffParameters(shards)) { EncodingType = EncodingType.Compact };
+    public static BlobEncoder EncoderFor(int shards, EncodingType type) => new(new RedStuffParameters(shards)) { EncodingType = type };
 
     public static Sliver Damage(Sliver column, Random random)
     {
@@ -48,6 +48,7 @@ internal sealed record CompactBlob(byte[] Bytes, VerifiedBlobMetadata Metadata, 
         columns[index] = Damage(columns[index], random);
         BlobMetadata honest = Metadata.Metadata;
         Bytes32 root = CompactColumns.TreeOf(columns[index]).Root;
-        return With(new(honest.UnencodedLength, honest.ColumnRoots.SetItem(index, root), honest.RowHashes)) with { Columns = columns };
+        BlobMetadata wrong = new(honest.EncodingType, honest.UnencodedLength, honest.ColumnRoots.SetItem(index, root), honest.RowHashes);
+        return With(wrong) with { Columns = columns };
     }
 }

@@ -12,6 +12,8 @@ namespace Walrus.Core.Tests.Compact;
 
 public sealed class CompactCodecTests
 {
+    private const EncodingType Type = EncodingType.Compact;
+
     private static readonly EncodingOptions Threads = new() { MaxDegreeOfParallelism = 3 };
 
     [Fact, Scenario]
@@ -57,10 +59,11 @@ public sealed class CompactCodecTests
     public void Selected_columns_are_the_same_when_encoded_alone_or_rebuilt() => ForAllBlobs(static (blob, random) =>
     {
         SliverPairIndex[] pairs = [.. blob.Choose(random).Take(3).Select(static column => new SliverPairIndex(column.Index.Value))];
-        MemorySliverSink sink = new(blob.Metadata.Parameters, blob.Bytes.Length, EncodingType.Compact, pairs);
-        MemorySliverSink rebuilt = new(blob.Metadata.Parameters, blob.Bytes.Length, EncodingType.Compact, pairs);
+        MemorySliverSink sink = new(blob.Metadata.Parameters, blob.Bytes.Length, blob.Geometry.Type, pairs);
+        MemorySliverSink rebuilt = new(blob.Metadata.Parameters, blob.Bytes.Length, blob.Geometry.Type, pairs);
 
-        CompactBlob.EncoderFor(blob.Columns.Length).EncodeSlivers(new MemoryBlobSource(blob.Bytes), pairs, sink, Threads);
+        CompactBlob.EncoderFor(blob.Columns.Length, blob.Geometry.Type)
+            .EncodeSlivers(new MemoryBlobSource(blob.Bytes), pairs, sink, Threads);
         Assert.True(CompactRepair.TryRebuild(blob.Metadata, blob.Choose(random), pairs, rebuilt, Threads));
 
         foreach (SliverPairIndex pair in pairs)
@@ -92,8 +95,8 @@ public sealed class CompactCodecTests
     {
         CompactBlob blob = CompactBlob.Of(10, 21_000);
         BlobMetadata honest = blob.Metadata.Metadata;
-        CompactBlob wrongRow = blob.With(new(21_000, honest.ColumnRoots, honest.RowHashes.SetItem(1, default)));
-        CompactBlob wrongPadding = blob.With(new(20_990, honest.ColumnRoots, honest.RowHashes));
+        CompactBlob wrongRow = blob.With(new(Type, 21_000, honest.ColumnRoots, honest.RowHashes.SetItem(1, default)));
+        CompactBlob wrongPadding = blob.With(new(Type, 20_990, honest.ColumnRoots, honest.RowHashes));
 
         Assert.True(IsConsistent(blob.Metadata, blob.Columns));
         Assert.False(IsConsistent(wrongRow.Metadata, blob.Columns));
@@ -121,9 +124,9 @@ public sealed class CompactCodecTests
         CompactBlob blob = CompactBlob.Of(10, 21_000);
         BlobMetadata honest = blob.Metadata.Metadata;
 
-        Assert.Equal(MetadataFault.WrongRowCount, FaultOf(new(21_000, honest.ColumnRoots, honest.RowHashes[1..])));
-        Assert.Equal(MetadataFault.WrongPairCount, FaultOf(new(21_000, honest.ColumnRoots[1..], honest.RowHashes)));
-        Assert.Equal(MetadataFault.BlobTooLarge, FaultOf(new(ulong.MaxValue, honest.ColumnRoots, honest.RowHashes)));
+        Assert.Equal(MetadataFault.WrongRowCount, FaultOf(new(Type, 21_000, honest.ColumnRoots, honest.RowHashes[1..])));
+        Assert.Equal(MetadataFault.WrongPairCount, FaultOf(new(Type, 21_000, honest.ColumnRoots[1..], honest.RowHashes)));
+        Assert.Equal(MetadataFault.BlobTooLarge, FaultOf(new(Type, ulong.MaxValue, honest.ColumnRoots, honest.RowHashes)));
 
         MetadataFault FaultOf(BlobMetadata metadata) => Assert.Throws<InvalidMetadataException>(() => blob.With(metadata)).Fault;
     }
@@ -142,6 +145,17 @@ public sealed class CompactCodecTests
         Assert.Contains("is compact", Assert.Throws<InvalidInconsistencyProofException>(() => proof.Verify(blob.Metadata)).Message);
     }
 
+    [Fact, Scenario]
+    public void A_balanced_blob_is_decoded_from_its_last_columns_with_every_number_of_shards()
+    {
+        for (int shards = RedStuffParameters.MinShards; shards <= RedStuffParameters.MaxShards; shards++)
+        {
+            CompactBlob blob = CompactBlob.Of(shards, 5000, EncodingType.Balanced);
+            Sliver[] last = blob.Columns[^blob.Geometry.SourceColumns..];
+            Assert.Equal(blob.Bytes, new BlobDecoder(blob.Metadata).Decode(last, ConsistencyCheck.Strict));
+        }
+    }
+
     [Fact]
     public void A_blob_whose_columns_bypass_the_CPU_cache_round_trips()
     {
@@ -156,6 +170,9 @@ public sealed class CompactCodecTests
     private static void ForAllBlobs(Action<CompactBlob, Random> assert) =>
         Gen.Select(Gen.OneOf(Gen.Int[4, 12], Gen.Int[4, 1000]), Gen.OneOf(Gen.Int[0, 3000], Gen.Int[0, 800_000]), Gen.Int).ForAll(
             (shards, size, seed) =>
-                assert(CompactBlob.Of(shards, (int)Math.Min(size, new RedStuffParameters(shards).MaxBlobSize)), new Random(seed)),
-            iter: 40);
+            {
+                EncodingType type = seed % 2 == 0 ? EncodingType.Compact : EncodingType.Balanced;
+                assert(CompactBlob.Of(shards, (int)Math.Min(size, new RedStuffParameters(shards).MaxBlobSize), type), new Random(seed));
+            },
+            iter: 60);
 }

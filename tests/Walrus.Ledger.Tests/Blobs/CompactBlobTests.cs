@@ -29,13 +29,13 @@ public sealed class CompactBlobTests
         GovernedChange activation = new GovernedChange.Activate(Feature.CompactBlobs);
         ledger.Aborts(Reason.EInvalidEncodingType, ledger.Developer, new ReserveSpace(2 * Size, 1), Registration);
         ledger.Aborts(Reason.EUnknownFeature, ledger.NodeAccounts[0], new ProposeChange(ledger.NodeId(0), activation, default));
-        Assert.Contains("adopt-rules", ledger.Machine.ExplainNoCompactBlobs(), StringComparison.Ordinal);
+        Assert.Contains("adopt-rules", ledger.Machine.ExplainMissing(EncodingType.Compact), StringComparison.Ordinal);
 
         ledger.Ok(ledger.NodeAccounts[0], ledger.Statement(ledger.NodeId(0), "1.3"));
         ledger.Adopt(activation);
 
         ledger.Ok(ledger.Developer, new ReserveSpace(2 * Size, 1), Registration);
-        Assert.Null(ledger.Machine.ExplainNoCompactBlobs());
+        Assert.Null(ledger.Machine.ExplainMissing(EncodingType.Compact));
         ledger.CheckReplay();
     }
 
@@ -45,7 +45,7 @@ public sealed class CompactBlobTests
         LedgerMachine machine = TestLedger.WithFees().Machine;
 
         Assert.Empty(machine.MissingRules());
-        Assert.Contains("enable-feature CompactBlobs", machine.ExplainNoCompactBlobs(), StringComparison.Ordinal);
+        Assert.Contains("enable-feature CompactBlobs", machine.ExplainMissing(EncodingType.Compact), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -82,10 +82,10 @@ public sealed class CompactBlobTests
         LedgerMachine restored = _ledger.CopyTo(new MemoryStateStore());
 
         Assert.Equal(Compact, restored.FindBlob(blob.BlobId)!.EncodingType);
-        Assert.Equal(blob.BlobId, Assert.Single(restored.CompactBlobs(position: 0, limit: 9)).BlobId);
+        Assert.Equal(blob.BlobId, Assert.Single(restored.ColumnBlobs(position: 0, limit: 9)).BlobId);
         Assert.Equal(new BlobTotals(1, Size), restored.CertifiedTotals(Compact));
         Assert.Equal(new BlobTotals(1, 1000), restored.CertifiedTotals(EncodingType.RS2));
-        Assert.Equal(blob.Storage.Size, restored.CompactEncodedBytes);
+        Assert.Equal(blob.Storage.Size, restored.EncodedColumnBytes);
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class CompactBlobTests
         _ledger.PassEpochs(3);
 
         Assert.Equal(renewed.Storage.Size, _ledger.Machine.State.Renewals.Space.Value.Bytes);
-        Assert.Equal(renewed.Storage.Size, _ledger.Machine.CompactEncodedBytes);
+        Assert.Equal(renewed.Storage.Size, _ledger.Machine.EncodedColumnBytes);
         Assert.Equal(new BlobTotals(1, Size), _ledger.Machine.CertifiedTotals(Compact));
         _ledger.CheckReplay();
     }

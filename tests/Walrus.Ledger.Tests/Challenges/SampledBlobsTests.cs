@@ -26,7 +26,7 @@ public sealed class SampledBlobsTests
         BcsWriter writer = new();
         bench.Machine.Challenge.Write(writer);
         BcsReader reader = new(writer.Written.Span);
-        Assert.Equal(compact.BlobId, Assert.Single(EpochChallenge.Read(ref reader).Rounds[0].Opening!.GoneCompact));
+        Assert.Equal(compact.BlobId, Assert.Single(EpochChallenge.Read(ref reader).Rounds[0].Opening!.GoneWithColumns));
         reader.End();
 
         BlobObject Store(EncodingType type) =>

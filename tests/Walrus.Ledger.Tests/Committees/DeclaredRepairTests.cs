@@ -17,7 +17,11 @@ public sealed class DeclaredRepairTests
     /// <summary>Creates a network of six nodes with two shards each, so that two nodes hold exactly a third of the shards.</summary>
     public DeclaredRepairTests()
     {
-        Genesis genesis = Make.Genesis(nodes: 6, shards: 12, TestLedger.DayMs).With(Feature.OpenNetwork).WithNewRules();
+        Genesis genesis = Make.Genesis(nodes: 6, shards: 12, TestLedger.DayMs).With(Feature.OpenNetwork);
+
+        // BalancedBlobTests covers the higher limit on repairs.
+        genesis = Features.NewRulesFor(ordersByCommittee: false, isProduction: false).Except([Feature.BalancedBlobs])
+            .Aggregate(genesis, static (all, feature) => all.With(feature));
         genesis = genesis with { Nodes = [.. genesis.Nodes.Select(static node => node with { CommissionBp = 5000 })] };
         _bench = new ChallengeBench(genesis.With(GovernedParameter.ChallengeRounds, 3).With(GovernedParameter.ChallengePenaltyFrost, 1));
         _bench.Store(3);

@@ -201,7 +201,8 @@ public sealed class KeptShardsTests
     [Fact]
     public void An_older_network_adopts_the_rule_once_all_members_run_its_release()
     {
-        TestLedger ledger = new(Make.Genesis(nodes: 4, shards: 100).With(Feature.OpenNetwork).WithNewRules());
+        IEnumerable<Feature> older = Features.NewRules.Where(static feature => feature < Feature.KeptShards);
+        TestLedger ledger = new(older.Aggregate(Make.Genesis(nodes: 4, shards: 100).With(Feature.OpenNetwork), GenesisMarks.With));
         GovernedChange change = new GovernedChange.Activate(Feature.KeptShards);
         ledger.State("1.4", First(3));
         ledger.Aborts(Reason.EUnknownFeature, ledger.NodeAccounts[0], new ProposeChange(ledger.NodeId(0), change, default));

@@ -1,6 +1,7 @@
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
 using Walrus.S3.Content;
+using Walrus.S3.Model;
 using Walrus.Testing;
 
 namespace Walrus.S3.Tests;
@@ -8,6 +9,9 @@ namespace Walrus.S3.Tests;
 /// <summary>Helpers for tests of encodings and space.</summary>
 internal static class Encodings
 {
+    /// <summary>Returns the next encoding in a cycle through all three.</summary>
+    public static string After(string encoding) => encoding switch { "full" => "compact", "compact" => "balanced", _ => "full" };
+
     public static async Task<TestBucket> CreateBucketAsync(this WalrusNetwork network, string name, string encoding, string headers = "")
     {
         TestBucket bucket = new(network, name, new S3Credentials(network.S3.AccessKey, network.S3.SecretKey));
@@ -48,7 +52,7 @@ internal static class Encodings
     {
         BlobAccount account = bucket.Service<BlobAccount>();
         string[] blobs = (await bucket.LocateAsync(key)).BlobIds;
-        return string.Join(' ', blobs.Select(blob => account.IsCompact(BlobId.Parse(blob)) ? "compact" : "full").Distinct());
+        return string.Join(' ', blobs.Select(blob => account.EncodingOf(BlobId.Parse(blob)).ToName()).Distinct());
     }
 
     /// <summary>Returns the capacity that the account's blobs take on the ledger.</summary>

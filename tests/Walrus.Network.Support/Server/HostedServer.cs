@@ -55,14 +55,16 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
     }
 
     /// <summary>Starts a server as <c>walrus serve</c> does.</summary>
-    public static Task<HostedServer> ServeAsync(ServeRequest request, IDiskHardware hardware, Dictionary<string, string>? settings = null)
+    public static Task<HostedServer> ServeAsync(
+        ServeRequest request, IDiskHardware hardware, Dictionary<string, string>? settings = null,
+        Action<IServiceCollection>? replace = null, bool isDevelopment = false)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         foreach ((string key, string value) in settings ?? [])
             builder.Configuration[key] = value;
         ServerOptions options = new ServePlan(request, builder.Configuration, TimeProvider.System).Make();
         options.Served!.PrepareFolder();
-        return StartAsync(builder, options with { Hardware = hardware }, replace: null, time: null);
+        return StartAsync(builder, options with { Hardware = hardware, Dev = isDevelopment }, replace, time: null);
     }
 
     private static async Task<HostedServer> StartAsync(

@@ -70,8 +70,8 @@ internal sealed class RandomHistory(TestLedger ledger, Random random)
     private void Publish()
     {
         Ed25519Account owner = ledger.Developer;
-        bool isCompact = ledger.Machine.IsActive(Feature.CompactBlobs) && _blobs.Count % 2 == 0;
-        EncodingType type = isCompact ? EncodingType.Compact : EncodingType.RS2;
+        EncodingType wanted = Enum.GetValues<EncodingType>()[(_blobs.Count + 1) % 3];
+        EncodingType type = ledger.Machine.Allows(wanted) ? wanted : EncodingType.RS2;
         BlobObject registered = ledger.Register(owner, NextRoot(), random.Next(3) == 0, (uint)random.Next(1, 4), type: type);
         BlobObject blob = ledger.Certify(owner, registered);
         (string Key, string Value)[] attributes =

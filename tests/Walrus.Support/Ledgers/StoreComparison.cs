@@ -104,7 +104,7 @@ internal sealed class StoreComparison(TestLedger history, Func<IStateStore> crea
         Same(static machine => new object[]
         {
             machine.Head, machine.CertifiedCount, machine.CertifiedBytes, machine.EligibleBlobs, machine.RecentStoragePrice,
-            machine.CertifiedTotals(EncodingType.Compact), machine.CompactEncodedBytes,
+            machine.CertifiedTotals(EncodingType.Compact), machine.CertifiedTotals(EncodingType.Balanced), machine.EncodedColumnBytes,
             machine.Published.Renewals.IsEmpty, machine.Published.Renewals.Count(machine.Epoch, machine.Epoch.Plus(2)),
         });
         Same(static machine => machine.Nodes().Select(node => machine.State.Names.Find(node.Name)));
@@ -129,7 +129,7 @@ internal sealed class StoreComparison(TestLedger history, Func<IStateStore> crea
         Same(machine => blobs.SelectMany(blob => machine.CertifiedBlobs(blob, 2)));
         Same(static machine => machine.CertifiedBlobs(after: null, int.MaxValue));
         Same(static machine => machine.NewestBlobs(int.MaxValue));
-        Same(static machine => machine.CompactBlobs(0, int.MaxValue));
+        Same(static machine => machine.ColumnBlobs(0, int.MaxValue));
         Same(static machine => machine.CertifiedBlobs(0UL, int.MaxValue).SelectMany(
             blob => machine.CertifiedBlobs(blob.Position, 2).Concat(machine.NewestBlobs(blob.Position, 2))));
         Same(static machine => machine.ChallengedBlobs(round: 0) ?? []);

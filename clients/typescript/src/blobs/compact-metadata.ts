@@ -1,4 +1,5 @@
-// Verifies a compact blob's content against the row hashes in its metadata, without erasure coding (specification: compact 1.3 and 1.4).
+// Verifies the content of a compact or balanced blob against the row hashes in its metadata, without erasure coding (specification:
+// compact 1.3 and 1.4).
 
 import { batches, itemAt } from '../arrays.js';
 import { BcsReader } from '../encoding/bcs-reader.js';
@@ -10,6 +11,7 @@ import { compactGeometry, maxBlobSize } from './geometry.js';
 
 const HASH_SIZE = 32;
 const COMPACT = 64;
+const BALANCED = 65;
 const LEAF = Uint8Array.of(0);
 const INNER = Uint8Array.of(1);
 const NO_SIBLING = new Uint8Array(HASH_SIZE);
@@ -24,14 +26,15 @@ export interface CompactMetadata {
   readonly rowHashes: readonly Uint8Array[];
 }
 
-/** Returns an upper bound on the size of a blob's metadata, in either encoding, on a network with this many shards. */
+/** Returns an upper bound on the size of a blob's metadata, in any encoding, on a network with this many shards. */
 export function maxMetadataSize(shards: number): number {
-  return HASH_SIZE * (2 + 2 * shards + compactGeometry(maxBlobSize(shards), shards).rows);
+  return HASH_SIZE * (2 + 2 * shards + compactGeometry(maxBlobSize(shards), shards, true).rows);
 }
 
-/** Parses a metadata response and verifies that it hashes to the blob id. Returns undefined if the blob is not compact. */
+/** Parses a metadata response and verifies that it hashes to the blob id. Returns undefined if it is a full blob. */
 export function parseCompactMetadata(response: Uint8Array, blobId: string, shards: number): CompactMetadata | undefined {
-  if (response[HASH_SIZE + 1] !== COMPACT) return undefined;
+  const type = response[HASH_SIZE + 1];
+  if (type !== COMPACT && type !== BALANCED) return undefined;
   return BcsReader.whole(response, (reader) => {
     demand(reader.blobId() === blobId, 'it names another blob');
     demand(reader.uleb() === 0, 'its version is unknown');
@@ -41,7 +44,7 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     });
     const columnRoots = reader.vector(() => reader.fixed(HASH_SIZE));
     const rowHashes = reader.vector(() => reader.fixed(HASH_SIZE));
-    const { rows, symbolSize, rowSize } = compactGeometry(size, shards);
+    const { rows, symbolSize, rowSize } = compactGeometry(size, shards, type === BALANCED);
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
     // Reject metadata that ends with NO_SIBLING. That value is the Merkle tree's padding, so appending it can leave the root unchanged. A
     // dishonest gateway could append it and claim one more shard, so that the second row passes as the first.

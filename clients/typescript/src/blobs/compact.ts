@@ -5,7 +5,7 @@ import type { Range } from '../streams.js';
 import { type CompactMetadata, matchesContent, matchesRow, maxMetadataSize, parseCompactMetadata } from './compact-metadata.js';
 import { download } from './download.js';
 
-/** A compact blob whose metadata has been checked against its id. */
+/** A compact or balanced blob whose metadata has been checked against its id. */
 export class CompactBlob {
   readonly #gateway: Gateway;
   readonly #blobId: string;

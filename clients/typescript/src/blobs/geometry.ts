@@ -23,9 +23,10 @@ export function encodedLength(size: number, shards: number): number {
   return shards * ((primary + secondary) * symbolSize + 64 * shards + 32);
 }
 
-/** Returns the number of rows in a compact blob, and the sizes of its symbols and rows (specification: compact 1.1). */
-export function compactGeometry(size: number, shards: number) {
-  const [, sourceColumns] = sourceSymbols(shards);
+/** Returns the number of rows in a compact or balanced blob, and the sizes of its symbols and rows (specification: compact 1.1). */
+export function compactGeometry(size: number, shards: number, isBalanced = false) {
+  const [primary, secondary] = sourceSymbols(shards);
+  const sourceColumns = isBalanced ? Math.max(Math.floor((31 * shards) / 64), primary) : secondary;
   const rows = Math.ceil(Math.max(size, 1) / (MAX_COMPACT_SYMBOL_SIZE * sourceColumns));
   const symbolSize = 2 * Math.ceil(Math.max(size, 1) / (2 * rows * sourceColumns));
   return { rows, symbolSize, rowSize: sourceColumns * symbolSize };

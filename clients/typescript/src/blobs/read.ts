@@ -1,14 +1,14 @@
 import type { Bytes } from '../encoding/bytes.js';
 import { WalrusError } from '../errors.js';
 import type { Gateway } from '../gateway/gateway.js';
-import { isReportedCompact } from '../ledger/queries.js';
+import { findReportedEncoding } from '../ledger/queries.js';
 import type { Network } from '../network.js';
 import { collect, type StoredBlob, WHOLE } from '../streams.js';
 import { download } from './download.js';
 import { maxBlobSize } from './geometry.js';
 
 /**
- * Opens a blob and, unless `isTrusted` is set, verifies it. A compact blob is verified row by row. A blob with the full encoding can be
+ * Opens a blob and, unless `isTrusted` is set, verifies it. A compact or balanced blob is verified row by row. A full blob can be
  * verified only as a whole, so all of it is fetched first.
  */
 export async function openBlob(network: Network, blobId: string, isTrusted: boolean, signal: AbortSignal | undefined): Promise<StoredBlob> {
@@ -39,9 +39,10 @@ export function mismatchError(blobId: string): WalrusError {
 
 async function requireFullBlob(network: Network, blobId: string, bytes: Bytes, signal: AbortSignal | undefined): Promise<void> {
   if (await isFullBlob(network, blobId, bytes, signal)) return;
-  if (!(await isReportedCompact(network.gateway, blobId, signal))) throw mismatchError(blobId);
-  const problem = `The gateway reports that blob ${blobId} is compact, but did not send its metadata.`;
-  const advice = 'Use a gateway of release 1.4, or set trustGateway.';
+  const encoding = await findReportedEncoding(network.gateway, blobId, signal);
+  if (encoding === 'full') throw mismatchError(blobId);
+  const problem = `The gateway reports that blob ${blobId} is ${encoding}, but did not send its metadata.`;
+  const advice = `Use a gateway of release ${encoding === 'compact' ? '1.4' : '1.5'}, or set trustGateway.`;
   throw new WalrusError('VerificationFailed', `${problem} ${advice}`, { reason: 'UNSUPPORTED_ENCODING' });
 }
 

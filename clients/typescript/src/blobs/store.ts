@@ -2,7 +2,7 @@ import { randomBytes, toHex, utf8 } from '../encoding/bytes.js';
 import { sha256Of } from '../encoding/hashes.js';
 import { encryptedSize } from '../encryption/format.js';
 import { afterPayment, WalrusError } from '../errors.js';
-import { requireCompactSupport } from '../ledger/queries.js';
+import { requireSupport } from '../ledger/queries.js';
 import type { Network } from '../network.js';
 import type { BlobEncoding, CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.js';
 import { type Content, inMemory, type Source, sourceOf } from './content.js';
@@ -46,7 +46,9 @@ export function randomKey(): string {
 }
 
 export function requireEncoding(encoding: BlobEncoding | undefined): void {
-  if (encoding !== undefined && encoding !== 'full' && encoding !== 'compact') throw new TypeError("An encoding is 'full' or 'compact'.");
+  if (encoding !== undefined && !['full', 'balanced', 'compact'].includes(encoding)) {
+    throw new TypeError("An encoding is 'full', 'balanced' or 'compact'.");
+  }
 }
 
 function requireValid({ idempotencyKey, encoding }: StoreOptions): void {
@@ -66,11 +68,11 @@ export async function storeBlob(network: Network, content: Content, options: Sto
   const { calendar, shards } = await network.getState(signal);
   const epochs = calendar.epochsOf(options);
   requireFit(encryption ? encryptedSize(plain.size) : plain.size, shards);
-  if (encoding === 'compact' && !network.trusts(options)) await requireCompactSupport(network.gateway, signal);
+  if (!network.trusts(options)) await requireSupport(network.gateway, encoding, signal);
 
   const settings = [network.address, headers, permanent, options.epochs, options.expiresOn];
   if (encryption) settings.push(await encryption.getJournalSecret());
-  if (encoding === 'compact') settings.push(encoding);
+  if (encoding !== 'full') settings.push(encoding);
   const note = await openNote(plain, settings, options);
   const idempotencyKey = options.idempotencyKey ?? note?.idempotencyKey ?? randomKey();
   const source = encryption ? await encryption.encrypt(plain, idempotencyKey, signal) : plain;
@@ -112,14 +114,14 @@ export async function uploadChecked(
   isTrusted: boolean,
   order: Omit<UploadOrder, 'tokens'>,
 ): Promise<Receipt> {
-  const query = { ...order.query, encoding_type: encoding === 'compact' ? encoding : undefined };
+  const query = { ...order.query, encoding_type: encoding === 'full' ? undefined : encoding };
   const upload = (content: Source) => new Upload(network.gateway, content, { ...order, query, tokens: network.options.uploadTokens }).run();
   if (isTrusted) return upload(source);
   const bytes = await source.read(0, source.size);
   const blobId = encoding === 'full' ? await network.computeBlobId(bytes, order.signal) : undefined;
   const receipt = await upload(inMemory(bytes));
   return afterPayment(async () => {
-    // Computing a compact blob's id requires erasure coding, so this client does not do it. Instead, the client fetches and verifies the
+    // Computing any other blob's id requires erasure coding, so this client does not do it. Instead, the client fetches and verifies the
     // metadata for the receipt's blob id. It then checks the uploaded bytes against that metadata.
     const isOwn = blobId ? receipt.blobId === blobId : (await network.findCompactBlob(receipt.blobId, order.signal))?.hasContent(bytes);
     if (isOwn) return receipt;

@@ -26,7 +26,7 @@ export interface PackOrder extends CallOptions {
 
 /** Returns a pack's key. The key depends on the encoding, because the same bytes have a different blob id in each encoding. */
 function keyOf({ digest }: Pack, encoding: BlobEncoding): string {
-  return encoding === 'compact' ? `compact/${digest}` : digest;
+  return encoding === 'full' ? digest : `${encoding}/${digest}`;
 }
 
 /** Stores the blobs of one collection, and pays for none twice. */

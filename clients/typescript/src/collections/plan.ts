@@ -4,7 +4,7 @@ import { maxBlobSize } from '../blobs/geometry.js';
 import { fromHex } from '../encoding/bytes.js';
 import { toBlobId } from '../encoding/ids.js';
 import { WalrusError } from '../errors.js';
-import { getInfo, getLimits, requireCompactSupport } from '../ledger/queries.js';
+import { getInfo, getLimits, requireSupport } from '../ledger/queries.js';
 import type { Network } from '../network.js';
 import { checkFiles } from './checks/checks.js';
 import type { Term } from './copies.js';
@@ -29,7 +29,7 @@ export async function plan(network: Network, inputs: readonly InputFile[], term:
   const onHashed = (bytes: number, totalBytes: number) => onProgress?.({ phase: 'hashing', bytes, totalBytes });
   const hashed = await hashFiles(inputs, chunkSizeOf(blobSize), signal, onHashed);
   const { encoding, earlier } = await readPrevious(network, hashed, term, options);
-  if (encoding === 'compact') await requireCompactSupport(network.gateway, signal);
+  await requireSupport(network.gateway, encoding, signal);
 
   // A layout with digests in place of blob ids gives the sizes.
   const { root, bytes } = await layOut(hashed, blobSize, earlier, async (packs) => {

@@ -3,7 +3,7 @@
 import { download } from '../blobs/download.js';
 import { sha256Of } from '../encoding/hashes.js';
 import { WalrusError } from '../errors.js';
-import type { Holding } from '../ledger/queries.js';
+import { encodingOf, type Holding } from '../ledger/queries.js';
 import type { Network } from '../network.js';
 import type { BlobEncoding } from '../options.js';
 import { collect } from '../streams.js';
@@ -30,8 +30,8 @@ export interface Basis {
  */
 export async function readPrevious(network: Network, files: readonly HashedFile[], term: Term, options: PublishOptions): Promise<Basis> {
   const { previous, allowLeftovers, journal, signal } = options;
-  const wasCompact = (await journal?.get(LAST_ENCODING)) === 'compact';
-  let encoding = options.encoding ?? (wasCompact ? 'compact' : 'full');
+  const last = await journal?.get(LAST_ENCODING);
+  let encoding: BlobEncoding = options.encoding ?? (last === 'compact' || last === 'balanced' ? last : 'full');
   if (previous === undefined) return { encoding };
   try {
     const manifest = await ManifestReader.open(network, previous, network.trusts(options), signal);
@@ -56,7 +56,7 @@ export async function readPrevious(network: Network, files: readonly HashedFile[
 function findEncoding(packs: readonly Holding[]): BlobEncoding | undefined {
   const known = packs.filter((pack) => pack.endEpoch !== undefined);
   if (known.length === 0) return undefined;
-  return known.some(isCompact) ? 'compact' : 'full';
+  return known.map(encodingOf).find((encoding) => encoding !== 'full') ?? 'full';
 }
 
 /**
@@ -65,11 +65,7 @@ function findEncoding(packs: readonly Holding[]): BlobEncoding | undefined {
  */
 function inEncoding(packs: readonly Holding[], root: Root, encoding: BlobEncoding): Holding[] {
   const ofPages = new Set(root.pages.flatMap(({ content }) => (content instanceof Uint8Array ? [] : [content.blobId])));
-  return packs.filter((pack) => isCompact(pack) === (encoding === 'compact' && !ofPages.has(pack.blobId)));
-}
-
-function isCompact(pack: Holding): boolean {
-  return pack.encodingType === 'Compact';
+  return packs.filter((pack) => encodingOf(pack) === (ofPages.has(pack.blobId) ? 'full' : encoding));
 }
 
 /** A stranger's manifest may claim a known hash for other bytes. */

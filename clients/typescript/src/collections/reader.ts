@@ -37,7 +37,7 @@ export class ManifestReader {
     // A longer blob has been cut, and is no root whatever its id.
     if (!isTrusted && bytes.length <= MAX_ROOT_SIZE && !(await isFullBlob(network, collectionId, bytes, signal))) {
       if (!(await network.findCompactBlob(collectionId, signal))) throw mismatchError(collectionId);
-      throw new WalrusError('InvalidCollection', `Blob ${collectionId} is compact, and the root of a collection is a full blob.`);
+      throw new WalrusError('InvalidCollection', `Blob ${collectionId} is compact or balanced, so it is not the root of a collection.`);
     }
     const root = parsing('InvalidCollection', `Collection ${collectionId}`, () => parseRoot(bytes));
     return new ManifestReader(network.gateway, collectionId, root);

@@ -6,6 +6,7 @@ import { ANY_BLOB, isBlobId } from '../encoding/ids.js';
 import * as json from '../encoding/json.js';
 import { demand, WalrusError } from '../errors.js';
 import type { Gateway } from '../gateway/gateway.js';
+import type { BlobEncoding } from '../options.js';
 
 const HOLDINGS_PER_REQUEST = 100;
 
@@ -126,13 +127,18 @@ export async function getHoldings(
   return all;
 }
 
-/** Whether the gateway reports that a blob has the compact encoding. False if the gateway does not answer the question. */
-export async function isReportedCompact(gateway: Gateway, blobId: string, signal: AbortSignal | undefined): Promise<boolean> {
+export function encodingOf(holding: Holding | undefined): BlobEncoding {
+  if (holding?.encodingType === 'Balanced') return 'balanced';
+  return holding?.encodingType === 'Compact' ? 'compact' : 'full';
+}
+
+/** The encoding that the gateway reports for a blob. It is `full` if the gateway does not answer the question. */
+export async function findReportedEncoding(gateway: Gateway, blobId: string, signal: AbortSignal | undefined): Promise<BlobEncoding> {
   try {
     const [holding] = await getHoldings(gateway, [blobId], undefined, signal);
-    return holding?.encodingType === 'Compact';
+    return encodingOf(holding);
   } catch (error) {
-    if (error instanceof WalrusError) return false;
+    if (error instanceof WalrusError) return 'full';
     throw error;
   }
 }
@@ -145,15 +151,13 @@ export async function getLimits(gateway: Gateway, signal: AbortSignal | undefine
   return { accepted: Number(maxBodySize), served: Number(maxBlobSize) };
 }
 
-const support = json.record({ compactPacks: json.optional(json.flag) });
+const support = json.record({ compactPacks: json.optional(json.flag), balancedPacks: json.optional(json.flag) });
 
-/**
- * Throws unless the gateway supports compact blobs in collections. An older gateway would store such blobs, but could not prove or serve
- * their content.
- */
-export async function requireCompactSupport(gateway: Gateway, signal: AbortSignal | undefined): Promise<void> {
-  if ((await gateway.get('v1/holdings', { blobs: ANY_BLOB }, support, signal)).compactPacks) return;
-  throw new WalrusError('Refused', 'The compact encoding needs a gateway of release 1.4, on a network that has adopted compact blobs.');
+/** Throws unless the gateway supports an encoding. An older gateway may store such blobs, but could not prove or serve their content. */
+export async function requireSupport(gateway: Gateway, encoding: BlobEncoding, signal: AbortSignal | undefined): Promise<void> {
+  if (encoding === 'full' || (await gateway.get('v1/holdings', { blobs: ANY_BLOB }, support, signal))[`${encoding}Packs`]) return;
+  const needed = `a gateway of release ${encoding === 'compact' ? '1.4' : '1.5'}, on a network that has adopted ${encoding} blobs`;
+  throw new WalrusError('Refused', `The ${encoding} encoding needs ${needed}.`);
 }
 
 const origin = json.record({ url: json.text });

@@ -25,6 +25,17 @@ export function compactTests(server: TestServer): void {
     }
   });
 
+  test('a balanced blob is stored and read, and an update of a balanced folder stays balanced', async () => {
+    const [walrus, bytes] = [await server.owner(), random.bytes(100_001)];
+    const { blobId } = await walrus.store(bytes, { encoding: 'balanced' });
+    assert.deepEqual(await encodingsOf(server, [blobId]), ['Balanced']);
+    assertBytes(await walrus.read(blobId, { offset: 30_000, length: 20_000 }), bytes.subarray(30_000, 50_000));
+
+    const { collectionId: previous } = await walrus.collections.publish({ a: bytes }, { encoding: 'balanced' });
+    const same = await walrus.collections.publish({ a: bytes }, { previous });
+    assert.deepEqual([same.collectionId, same.encoding, same.sentBytes], [previous, 'balanced', 0]);
+  });
+
   test('a gateway that stores other bytes is caught', async () => {
     const swap = (url: URL, request: RequestInit) => fetch(url, request.method === 'PUT' ? { ...request, body: 'forged' } : request);
     const walrus = server.client({ fetch: swap });

@@ -10,7 +10,7 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Gets rows of a compact blob's columns from one node at a time, and records how each node behaves.</summary>
+/// <summary>Gets rows of a column blob's columns from one node at a time, and records how each node behaves.</summary>
 internal sealed class ColumnDownloader(
     VerifiedBlobMetadata metadata, SliverDownloader downloader, BoundedWork work, NodeReputation reputation)
 {

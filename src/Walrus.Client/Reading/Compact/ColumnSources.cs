@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Knows which nodes hold the columns of a compact blob, and in which order one read should query them.</summary>
+/// <summary>Knows which nodes hold the columns of a column blob, and in which order one read should query them.</summary>
 internal sealed class ColumnSources(BlobId blob, CommitteeSnapshot committee, NodeReputation reputation, IEnumerable<ObjectId> askedLast)
 {
     private readonly HashSet<ObjectId> _avoidedNodes = [.. askedLast];

@@ -7,7 +7,7 @@ using Walrus.Core.Metadata;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Collects columns of a compact blob from all their holders. Each read has an instance, and makes one call at a time.</summary>
+/// <summary>Collects columns of a column blob from all their holders. Each read has an instance, and makes one call at a time.</summary>
 internal sealed class CompactFetcher(VerifiedBlobMetadata metadata, ColumnSources sources, ColumnDownloader downloader, TimeProvider time)
 {
     private const int MaxNamedNodes = 10, MaxRetries = 3;
@@ -154,7 +154,7 @@ internal sealed class CompactFetcher(VerifiedBlobMetadata metadata, ColumnSource
     {
         string[] owners = [.. MissingFrom(columns).Select(column => sources.OwnerOf(column).Name).Distinct().Order(StringComparer.Ordinal)];
         string nodes = owners.Length <= MaxNamedNodes ? string.Join(", ", owners) : $"{owners.Length} nodes";
-        return $"it is compact and needs {_geometry.SourceColumns} of its {_geometry.Columns} columns, "
+        return $"it is {_geometry.Type.ToName()} and needs {_geometry.SourceColumns} of its {_geometry.Columns} columns, "
             + $"but only {columns.ByIndex.Count} are available. The others belong to {nodes}";
     }
 

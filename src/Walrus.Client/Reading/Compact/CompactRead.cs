@@ -8,7 +8,7 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Reading;
 
 /// <summary>
-/// Reads a range of a compact blob, one window of rows at a time, and loads the next window while the current one is copied. Rows are
+/// Reads a range of a column blob, one window of rows at a time, and loads the next window while the current one is copied. Rows are
 /// verified against their hashes. Only if that fails are whole columns verified, to find the nodes that sent wrong data.
 /// </summary>
 internal sealed class CompactRead : IAsyncDisposable

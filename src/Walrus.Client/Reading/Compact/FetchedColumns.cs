@@ -3,10 +3,10 @@ using Walrus.Core.Slivers;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Consecutive rows of a compact blob.</summary>
+/// <summary>Consecutive rows of a column blob.</summary>
 internal readonly record struct RowRange(int First, int Count);
 
-/// <summary>The same rows of several columns of a compact blob, in pooled buffers.</summary>
+/// <summary>The same rows of several columns of a column blob, in pooled buffers.</summary>
 internal sealed class FetchedColumns(RowRange rows) : IDisposable
 {
     public RowRange Rows => rows;

@@ -4,7 +4,7 @@ using Walrus.Core.Compact;
 
 namespace Walrus.Client.Reading;
 
-/// <summary>Consecutive rows of a compact blob that are ready to be copied.</summary>
+/// <summary>Consecutive rows of a column blob that are ready to be copied.</summary>
 internal interface IRowWindow : IDisposable
 {
     /// <summary>Returns the first bytes of a range, whose offset is relative to the window. They are valid until the next call.</summary>

@@ -10,7 +10,7 @@ namespace Walrus.Hosting.Recovery;
 /// </summary>
 internal sealed class RecoveryDisks
 {
-    private const int CopiesOfServer = 4, DevicesForPromise = 3;
+    private const int MinCopiesOfServer = 4, DevicesForPromise = 3;
 
     private readonly ServerOptions _options;
     private readonly ProcessDisks? _disks;
@@ -28,7 +28,8 @@ internal sealed class RecoveryDisks
         };
     }
 
-    public int WantedCopies => _options.IsCluster ? 1 : CopiesOfServer;
+    /// <summary>On a single server, balanced blobs survive the loss of half of the disks, and so must one copy.</summary>
+    public int WantedCopies => _options.IsCluster ? 1 : Math.Max(MinCopiesOfServer, (Devices + 1) / 2 + 1);
 
     /// <summary>The number of eligible devices, including those that have failed.</summary>
     public int Devices => List().Where(static disk => disk.IsEligible).DistinctBy(static disk => disk.Device).Count();

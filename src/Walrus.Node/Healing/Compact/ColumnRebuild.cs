@@ -12,7 +12,7 @@ using Walrus.Grains.Nodes;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Rebuilds the lost columns of compact blobs. Even one column requires decoding the whole blob, so each decode also stores the columns
+/// Rebuilds the lost columns of column blobs. Even one column requires decoding the whole blob, so each decode also stores the columns
 /// that the other nodes of this process lack. A node waits only for its own disk.
 /// </summary>
 internal sealed class ColumnRebuild(

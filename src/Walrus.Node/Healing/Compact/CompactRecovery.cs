@@ -8,7 +8,7 @@ using Walrus.Grains.Epochs;
 
 namespace Walrus.Node.Healing;
 
-/// <summary>The result of an attempt to recover a compact blob.</summary>
+/// <summary>The result of an attempt to recover a column blob.</summary>
 internal enum CompactVerdict
 {
     Consistent,
@@ -19,7 +19,7 @@ internal enum CompactVerdict
 }
 
 /// <summary>
-/// Decodes compact blobs from verified columns and encodes them again. This yields any lost column, and shows whether the blob is
+/// Decodes column blobs from verified columns and encodes them again. This yields any lost column, and shows whether the blob is
 /// consistent. Concurrent checks by the nodes of a process share one decode.
 /// </summary>
 internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees reading, RepairBudget repairs, ActorParts parts) : IDisposable
@@ -45,7 +45,7 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
     public long MemoryOf(VerifiedBlobMetadata metadata, int rebuilt) =>
         FitsInMemory(metadata) ? (long)metadata.Geometry.ColumnLength * (metadata.Geometry.SourceColumns + rebuilt) : MaxBytes;
 
-    /// <summary>Creates a decoder that rebuilds the columns of the given shards. A column is a sliver of a compact blob.</summary>
+    /// <summary>Creates a decoder that rebuilds the columns of the given shards. A column is a sliver of a column blob.</summary>
     public IColumnDecode Prepare(VerifiedBlobMetadata metadata, IEnumerable<ShardIndex> wanted) => FitsInMemory(metadata)
         ? new WholeColumnDecode(reader, metadata, wanted)
         : new WindowedColumnDecode(reader, metadata, wanted, parts.SpoolFolder, MaxBytes / WindowsPerBudget);

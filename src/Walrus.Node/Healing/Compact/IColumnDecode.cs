@@ -7,7 +7,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Decodes and re-encodes one compact blob, to rebuild the columns (slivers) of the requested shards. The rebuilt columns are available
+/// Decodes and re-encodes one column blob, to rebuild the columns (slivers) of the requested shards. The rebuilt columns are available
 /// until this object is disposed.
 /// </summary>
 internal interface IColumnDecode : IAsyncDisposable

@@ -11,7 +11,7 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Healing;
 
-/// <summary>Decodes a compact blob in memory, from whole columns. This takes the fewest requests and disk seeks.</summary>
+/// <summary>Decodes a column blob in memory, from whole columns. This takes the fewest requests and disk seeks.</summary>
 internal sealed class WholeColumnDecode(BlobReader reader, VerifiedBlobMetadata metadata, IEnumerable<ShardIndex> wanted) : IColumnDecode
 {
     private readonly RepairedSlivers _rebuilt = new(metadata, wanted);

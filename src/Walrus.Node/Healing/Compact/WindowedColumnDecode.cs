@@ -12,7 +12,7 @@ using Walrus.Storage.Slivers;
 namespace Walrus.Node.Healing;
 
 /// <summary>
-/// Decodes a compact blob that does not fit in memory, one window (a range of rows) at a time. The rebuilt columns can be stored only after
+/// Decodes a column blob that does not fit in memory, one window (a range of rows) at a time. The rebuilt columns can be stored only after
 /// they are complete and the blob is known to be consistent. Until then, they are collected in a temporary file.
 /// </summary>
 internal sealed class WindowedColumnDecode : IColumnDecode, ISliverSink

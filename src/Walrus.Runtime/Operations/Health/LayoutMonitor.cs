@@ -1,27 +1,34 @@
 using Walrus.Client.Committees;
 using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 
 namespace Walrus.Grains.Health;
 
-/// <summary>Determines whether the layout of nodes, disks and hosts protects compact blobs. It is cheap enough for every upload.</summary>
+/// <summary>Determines whether the layout of nodes, disks and hosts protects column blobs. It is cheap enough for every upload.</summary>
 internal sealed class LayoutMonitor(NetworkSurvey survey, CommitteeDirectory committees, NetworkClock clock)
 {
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
-    private Task<string?>? _latest;
-    private Task<string?>? _previous;
+    private Task<Risks>? _latest;
+    private Task<Risks>? _previous;
     private CommitteeSnapshot? _committee;
     private NodeDeviceBody[] _devices = [];
     private long _startedAt;
 
     /// <summary>
-    /// Names a node, disk or host whose loss full blobs would survive but compact blobs would not, or returns null. Only the first call
-    /// waits for other processes. Later calls return the previous result while it is being refreshed.
+    /// Names a node, disk or host whose loss full blobs would survive but blobs of this encoding would not, or returns null. Only the first
+    /// call waits for other processes. Later calls return the previous result while it is being refreshed.
     /// </summary>
-    public ValueTask<string?> FindCompactRiskAsync(CancellationToken cancellationToken)
+    public async ValueTask<string?> FindRiskAsync(EncodingType type, CancellationToken cancellationToken)
+    {
+        Risks risks = await GetRisksAsync().WaitAsync(cancellationToken);
+        return type == EncodingType.Compact ? risks.OfCompact : risks.OfBalanced;
+    }
+
+    private Task<Risks> GetRisksAsync()
     {
         CommitteeSnapshot committee = committees.Current;
         lock (_lock)
@@ -33,18 +40,20 @@ internal sealed class LayoutMonitor(NetworkSurvey survey, CommitteeDirectory com
                 _latest = Task.Run(() => RefreshAsync(committee), CancellationToken.None);
             }
 
-            Task<string?> result = !_latest.IsCompleted && _previous is { IsCompletedSuccessfully: true } ? _previous : _latest;
-            return new(result.WaitAsync(cancellationToken));
+            return !_latest.IsCompleted && _previous is { IsCompletedSuccessfully: true } ? _previous : _latest;
         }
     }
 
-    private async Task<string?> RefreshAsync(CommitteeSnapshot committee)
+    private async Task<Risks> RefreshAsync(CommitteeSnapshot committee)
     {
         NodeDeviceBody[] reported = (await survey.ReadLayoutAsync()).Devices;
         HashSet<string> reporting = [.. reported.Select(static device => device.Node)];
 
         // A node whose process does not respond is assumed to keep its disks.
         _devices = [.. reported, .. _devices.Where(device => !reporting.Contains(device.Node))];
-        return Margin.FindCompactRisk([.. committee.Members.Select(static member => (member.Name, member.Weight))], _devices);
+        (string, int)[] nodes = [.. committee.Members.Select(static member => (member.Name, member.Weight))];
+        return new Risks(Margin.FindRisk(EncodingType.Compact, nodes, _devices), Margin.FindRisk(EncodingType.Balanced, nodes, _devices));
     }
+
+    private sealed record Risks(string? OfCompact, string? OfBalanced);
 }

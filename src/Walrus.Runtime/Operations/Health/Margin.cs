@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 
 namespace Walrus.Grains.Health;
@@ -9,9 +10,9 @@ namespace Walrus.Grains.Health;
 /// </summary>
 /// <param name="Members">The nodes that have shards.</param>
 /// <param name="Shards">The number of shards in the network.</param>
-/// <param name="HasCompactBlobs">Whether compact blobs are stored. Reading them needs more shards than the full encoding does.</param>
+/// <param name="Weakest">The encoding in use that needs the most shards for a read.</param>
 /// <param name="Layout">The disks of the nodes.</param>
-internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompactBlobs, DiskLayout Layout)
+internal sealed record Margin(MemberState[] Members, int Shards, EncodingType Weakest, DiskLayout Layout)
 {
     /// <summary>
     /// Whether the nodes have found unreadable blobs, and in which encoding. This can happen even when enough shards are online.
@@ -28,7 +29,7 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     public int Writable => Math.Min(CountShards(static member => member.Votes), CountShards(static member => member.AcceptsUploads));
 
     /// <summary>The number of shards needed to read every stored blob.</summary>
-    public int ToRead => StoredEncodings.ShardsToRead(Shards, HasCompactBlobs);
+    public int ToRead => StoredEncodings.ShardsToRead(Shards, Weakest);
 
     /// <summary>Whether every shard holds its data, no disk is out of service, and no node is rebuilding.</summary>
     public bool IsWhole => Held == Shards && !Layout.IsIncomplete;
@@ -52,20 +53,23 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
     public ToleranceBody OfDisks() => Tolerate(GroupByDisk(Layout.Devices));
 
     /// <summary>
-    /// Returns a warning if losing one node, disk or host would destroy compact blobs, while blobs with the full encoding would survive.
-    /// Otherwise returns null.
+    /// Returns a warning if losing one node, disk or host would destroy the blobs of an encoding, while full blobs would survive. Otherwise
+    /// returns null.
     /// </summary>
-    public static string? FindCompactRisk((string Name, int Shards)[] nodes, NodeDeviceBody[] devices)
+    public static string? FindRisk(EncodingType type, (string Name, int Shards)[] nodes, NodeDeviceBody[] devices)
     {
         int total = nodes.Sum(static node => node.Shards);
-        int spare = ShardWeights.MaxFaulty(total);
+        if (total == 0)
+            return null;
         IEnumerable<(string Name, int Shards)> disks = Weigh("disk", devices.GroupBy(static device => device.Device));
         IEnumerable<(string Name, int Shards)> hosts =
             Weigh("host", devices.Where(static device => device.Host is not null).GroupBy(static device => device.Host!));
         return nodes.Concat(disks).Concat(hosts)
-            .Where(unit => unit.Shards > spare && unit.Shards <= 2 * spare)
-            .Select(unit => $"{unit.Name} holds {unit.Shards} of {total} shards, so compact blobs would not survive its loss.")
+            .Where(unit => unit.Shards > MayLose(type) && unit.Shards <= MayLose(EncodingType.RS2))
+            .Select(unit => $"{unit.Name} holds {unit.Shards} of {total} shards, so {type.ToName()} blobs would not survive its loss.")
             .FirstOrDefault();
+
+        int MayLose(EncodingType encoding) => total - StoredEncodings.ShardsToRead(total, encoding);
 
         IEnumerable<(string Name, int Shards)> Weigh(string kind, IEnumerable<IGrouping<string, NodeDeviceBody>> units) =>
             from unit in units
@@ -87,19 +91,20 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
         // An upload needs two quorums: one to order the ledger's blocks, and one to accept slivers. A recovering node can do both.
         int quorum = ShardWeights.MinCorrect(Shards);
         int writes = Math.Min(CountOf(quorum, static member => member.Votes), CountOf(quorum, static member => member.AcceptsUploads));
-        int reads = CountReads(HasCompactBlobs);
-        int? fullReads = HasCompactBlobs ? CountReads(isCompact: false) : null;
+        int reads = CountReads(Weakest);
+        int? fullReads = Weakest.HasColumns() ? CountReads(EncodingType.RS2) : null;
+        bool? isBalanced = Weakest == EncodingType.Balanced ? true : null;
         if (Unreadable == UnreadableKind.None)
-            return new ToleranceBody(writes, reads, fullReads);
+            return new ToleranceBody(writes, reads, fullReads, isBalanced);
 
-        // Nodes report only a sample of their unreadable blobs. Even if all of those are compact, blobs with the full encoding may be
+        // Nodes report only a sample of their unreadable blobs. Even if all of those have columns, blobs with the full encoding may be
         // affected. So call them intact only if they still have redundancy.
-        bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Compact && fullReads > 0);
-        return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1);
+        bool areFullIntact = fullReads is null || (Unreadable == UnreadableKind.Columns && fullReads > 0);
+        return new ToleranceBody(writes, Reads: -1, areFullIntact ? fullReads : -1, isBalanced);
 
-        int CountReads(bool isCompact)
+        int CountReads(EncodingType type)
         {
-            int needed = StoredEncodings.ShardsToRead(Shards, isCompact);
+            int needed = StoredEncodings.ShardsToRead(Shards, type);
             int complete = CountOf(
                 needed, member => member is { ServesReads: true, HasRepairs: false } && !Layout.Rebuilding.Contains(member.Name));
 
@@ -148,6 +153,6 @@ internal sealed record Margin(MemberState[] Members, int Shards, bool HasCompact
 internal enum UnreadableKind
 {
     None,
-    Compact,
+    Columns,
     Any,
 }

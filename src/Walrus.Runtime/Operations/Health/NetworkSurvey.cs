@@ -122,9 +122,9 @@ internal sealed class NetworkSurvey(
     {
         bool hasLosses = processes.SelectMany(static process => process.Problems).Any(static found => found.Name == BlobsUnreadable.Name);
         IEnumerable<BlobId> examples = from process in processes from blob in process.UnreadableBlobs ?? [] select BlobId.Parse(blob);
-        return new Margin(members, machine.Genesis.Shards, machine.HasCompactBlobs(), DiskLayout.Of(processes))
+        return new Margin(members, machine.Genesis.Shards, machine.WeakestEncoding(), DiskLayout.Of(processes))
         {
-            Unreadable = !hasLosses ? UnreadableKind.None : examples.All(machine.IsCompact) ? UnreadableKind.Compact : UnreadableKind.Any,
+            Unreadable = !hasLosses ? UnreadableKind.None : examples.All(machine.HasColumns) ? UnreadableKind.Columns : UnreadableKind.Any,
         };
     }
 
@@ -165,7 +165,9 @@ internal sealed class NetworkSurvey(
     {
         bool isKnown = margin.Layout.Devices.Length > 0 && status.Ledger.CatchingUpTo is null;
         (string, int)[] weights = [.. status.Nodes.Select(static node => (node.Name, node.Shards))];
-        string? risk = margin.HasCompactBlobs ? Margin.FindCompactRisk(weights, margin.Layout.Devices) : null;
+
+        // Nodes that are out of service report no host, so the only host would seem to hold just a part of the shards.
+        string? risk = margin.Layout.HasDiskOut ? null : Margin.FindRisk(margin.Weakest, weights, margin.Layout.Devices);
         return status with
         {
             DiskTolerance = isKnown ? margin.OfDisks() : null,
@@ -225,7 +227,7 @@ internal sealed class NetworkSurvey(
         // If a committee member lacks data, query the nodes that recently left the committee, because they may still have that data. A
         // member can lack data even after reporting that its shards are synced, for example if its disk is full.
         if (replica.Read(machine => withDuties.Any(
-            result => IsIncompleteMember(machine, result) && (result.IsReachable || machine.HasCompactBlobs()))))
+            result => IsIncompleteMember(machine, result) && (result.IsReachable || machine.HasColumnBlobs()))))
             former = [.. former, .. await probe.QueryAsync(RecentFormerMembers, CancellationToken.None)];
         IEnumerable<ProbeResult> sources = former.Where(static result => result.Health?.ShardSummary.ReadOnly > 0);
         return [.. withDuties.UnionBy(sources, static result => result.Node.Id)];

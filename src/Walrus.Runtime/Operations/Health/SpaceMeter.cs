@@ -20,11 +20,11 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
 
     /// <summary>Returns the bytes of slivers that each byte of a large blob takes.</summary>
     public static double ExpansionOf(RedStuffParameters code, EncodingType type) =>
-        (double)code.Shards / code.SecondarySymbols + (type == EncodingType.Compact ? 0 : (double)code.Shards / code.PrimarySymbols);
+        (double)code.Shards / code.ShardsToRead(type) + (type.HasColumns() ? 0 : (double)code.Shards / code.SecondarySymbols);
 
     /// <summary>
-    /// Returns how many encoded bytes fit on the disks. The fullest nodes set the limit. A compact blob needs space on every shard, while
-    /// other blobs need space only on a quorum. Nodes outside the given processes are assumed to have unlimited space.
+    /// Returns how many encoded bytes fit on the disks. The fullest nodes set the limit, because a blob needs space on all the shards that
+    /// must confirm it. Nodes outside the given processes are assumed to have unlimited space.
     /// </summary>
     public static double FindDiskLimit(IEnumerable<ProcessSpaceBody> processes, int shards, EncodingType type) => FindDiskLimit(
         processes.SelectMany(static process => process.Nodes ?? (process.FreeBytes is { } free ? [new(process.Shards, free)] : [])),
@@ -41,7 +41,7 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         foreach ((int held, double bytes) in limits)
         {
             fullShards += held;
-            if (type == EncodingType.Compact || !ShardWeights.IsQuorum(shards - fullShards, shards))
+            if (shards - fullShards < new RedStuffParameters(shards).ShardsToCertify(type))
                 return bytes;
         }
 
@@ -62,9 +62,9 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         ulong unsold = machine.CapacityForSale - Math.Min(machine.UsedCapacity, machine.CapacityForSale);
         double capacity = Math.Max((double)unsold + machine.CountReusableBytes(s3) - ReservedCapacity, 0);
         capacity = Math.Min(capacity, uploadRoom);
-        return machine.ExplainNoCompactBlobs() is null
-            ? new RoomBody(Fit(EncodingType.RS2), Fit(EncodingType.Compact))
-            : new RoomBody(Fit(EncodingType.RS2));
+        return new RoomBody(Fit(EncodingType.RS2), FitIfAllowed(EncodingType.Compact), FitIfAllowed(EncodingType.Balanced));
+
+        ulong? FitIfAllowed(EncodingType type) => machine.Allows(type) ? Fit(type) : null;
 
         ulong Fit(EncodingType type) => (ulong)(Math.Min(capacity, FindDiskLimit(processes, code.Shards, type)) / ExpansionOf(code, type));
     }

@@ -8,16 +8,21 @@ namespace Walrus.Grains.Health;
 /// <summary>Queries about the encodings of the certified blobs. Each takes constant time.</summary>
 internal static class StoredEncodings
 {
-    public static bool HasCompactBlobs(this LedgerMachine machine) => machine.CertifiedTotals(EncodingType.Compact).Blobs > 0;
+    public static bool HasColumnBlobs(this LedgerMachine machine) => machine.WeakestEncoding().HasColumns();
+
+    /// <summary>Returns the encoding in use that survives the fewest lost shards. Without any blobs, that is the full encoding.</summary>
+    public static EncodingType WeakestEncoding(this LedgerMachine machine) =>
+        EncodingSizes.WeakestFirst.FirstOrDefault(type => machine.CertifiedTotals(type).Blobs > 0, EncodingType.RS2);
 
     /// <summary>Returns the number of shards that are needed to read the weakest stored blob.</summary>
-    public static int ShardsToRead(this LedgerMachine machine) => ShardsToRead(machine.Genesis.Shards, machine.HasCompactBlobs());
+    public static int ShardsToRead(this LedgerMachine machine) => ShardsToRead(machine.Genesis.Shards, machine.WeakestEncoding());
 
-    public static int ShardsToRead(int shards, bool isCompact) => shards - (isCompact ? 1 : 2) * ShardWeights.MaxFaulty(shards);
+    public static int ShardsToRead(int shards, EncodingType type) => new RedStuffParameters(shards).ShardsToRead(type);
 
     public static EncodingsBody DescribeEncodings(this LedgerMachine machine)
     {
-        return new EncodingsBody(Describe(EncodingType.RS2), Describe(EncodingType.Compact));
+        StoredBlobsBody balanced = Describe(EncodingType.Balanced);
+        return new EncodingsBody(Describe(EncodingType.RS2), Describe(EncodingType.Compact), balanced.Blobs > 0 ? balanced : null);
 
         StoredBlobsBody Describe(EncodingType type)
         {

@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 
 namespace Walrus.Grains.Outlook;
@@ -35,11 +36,12 @@ internal static class ClusterOutlook
             : OutlookBody.Notice;
         string disks = string.Concat(troubles.Select(static trouble => $"{trouble}. "));
         string survives = tolerance.Describe(margin.Layout.Devices is [] ? "node" : "disk");
+        string blob = margin.Weakest == EncodingType.RS2 ? "blob" : $"{margin.Weakest.ToName()} blob";
         return new OutlookBody(
             OutlookBody.Redundancy, "shards", "Redundancy", level,
             $"{margin.Held} of {margin.Shards} shards hold their data. {disks}{survives}",
             LosesData: true,
-            Consequence: $"A {(margin.HasCompactBlobs ? "compact blob" : "blob")} needs {margin.ToRead} shards to be read or rebuilt.",
+            Consequence: $"A {blob} needs {margin.ToRead} shards to be read or rebuilt.",
             Remedy: "Start the nodes that are down, replace failed disks, and let repairs finish before you stop another.",
             Margin: tolerance.Reads);
     }

@@ -85,7 +85,7 @@ internal sealed class OutlookJob(
             return entry with { LacksHistory = true };
 
         EncodingsBody stored = replica.Read(StoredEncodings.DescribeEncodings);
-        double perDay = entry.HoldsSlivers ? fallback.Correct(series, measured, stored.Full.Bytes, stored.Compact.Bytes) : measured;
+        double perDay = entry.HoldsSlivers ? fallback.Correct(series, measured, stored) : measured;
         DateTimeOffset? forecast = Forecast.RunsOut(left, perDay, clock.GetUtcNow());
         if (forecast is null || entry.RunsOut <= forecast)
             return entry;

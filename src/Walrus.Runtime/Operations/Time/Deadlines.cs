@@ -8,10 +8,10 @@ internal sealed record Deadlines(int Stretch)
 {
     public static Deadlines Production { get; } = new(Stretch: 1);
 
-    /// <summary>How long the upload of a compact blob waits for a stalled node before the upload fails.</summary>
+    /// <summary>How long the upload of a column blob waits for a stalled node before it gives up on it.</summary>
     public TimeSpan UploadStall => TimeSpan.FromSeconds(2) * Stretch;
 
-    /// <summary>How long the upload of a compact blob waits to learn whether a node that failed earlier is back.</summary>
+    /// <summary>How long the upload of a column blob waits to learn whether a node that failed earlier is back.</summary>
     public TimeSpan OutageProbe => TimeSpan.FromMilliseconds(250) * Stretch;
 
     /// <summary>

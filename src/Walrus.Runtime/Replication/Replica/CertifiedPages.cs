@@ -8,7 +8,7 @@ internal static class CertifiedPages
     private const int PageSize = 256;
 
     /// <summary>Lists the blobs that were certified between two event positions. The replica is locked for one page at a time.</summary>
-    public static IEnumerable<CertifiedBlob> ListCertified(this LedgerReplica replica, ulong from, ulong until, bool isCompactOnly = false)
+    public static IEnumerable<CertifiedBlob> ListCertified(this LedgerReplica replica, ulong from, ulong until, bool hasColumns = false)
     {
         while (from < until && replica.Read(ReadPage) is [.., var last] page)
         {
@@ -18,6 +18,6 @@ internal static class CertifiedPages
         }
 
         IReadOnlyList<CertifiedBlob> ReadPage(LedgerMachine machine) =>
-            isCompactOnly ? machine.CompactBlobs(from, PageSize) : machine.CertifiedBlobs(from, PageSize);
+            hasColumns ? machine.ColumnBlobs(from, PageSize) : machine.CertifiedBlobs(from, PageSize);
     }
 }

@@ -85,7 +85,7 @@ public sealed class CommitteeDirectory(LedgerReplica replica)
         new(committee.Epoch, parameters, committee.Members.Select(member => Describe(machine, member)))
         {
             Previous = previous,
-            FormerMembers = machine.HasCompactBlobs() ? ListFormerMembers(machine) : [],
+            FormerMembers = machine.HasColumnBlobs() ? ListFormerMembers(machine) : [],
         };
 
     // The ledger accepts any host name. A node with an invalid URL is treated as unreachable.

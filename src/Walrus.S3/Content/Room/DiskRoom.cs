@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Time;
+using Walrus.S3.Model;
 
 namespace Walrus.S3.Content.Room;
 
@@ -28,7 +29,7 @@ internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
 
         // A write that cannot wait can fall back to the full encoding, which works even if a few nodes are out of space.
         return plan.CanWait
-            ? meter.MeasureRoom(BlobSizes.TypeOf(plan.Encoding), margin) - CountRecentBytes()
+            ? meter.MeasureRoom(plan.Encoding.ToType(), margin) - CountRecentBytes()
             : meter.MeasureRoom(EncodingType.RS2, margin);
     }
 

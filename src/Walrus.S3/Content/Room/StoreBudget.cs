@@ -319,7 +319,9 @@ internal sealed class StoreBudget(
 
             // A locked object needs an extra blob, which records the lock. Count its cost now, while the upload can still be refused. Once
             // the lock is set, it cannot be undone.
-            long units = (isInline ? 0 : sizes.UnitsFor(length, plan.Encoding)) + (plan.LockedEpoch is null ? 0 : sizes.UnitsFor(0));
+            // A locked balanced blob is also registered a second time.
+            long body = isInline ? 0 : sizes.UnitsFor(length, plan.Encoding);
+            long units = plan.LockedEpoch is null ? body : (plan.Encoding == BucketEncoding.Balanced ? 2 : 1) * body + sizes.UnitsFor(0);
             Admission admission = new(this, isInline ? length : 0, isInline, units);
             _unitsInFlight += units;
             _inlineBytesInFlight += admission.InlineBytes;

@@ -13,7 +13,7 @@ namespace Walrus.S3.Maintenance.Moving;
 /// when space is short.
 /// </summary>
 internal sealed class BlobMerger(
-    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, CompactStores compact, MoveWriter writer,
+    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, ColumnStores columns, MoveWriter writer,
     NetworkClock clock)
 {
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
@@ -82,11 +82,8 @@ internal sealed class BlobMerger(
     {
         List<SpaceRow> groups = catalog.IsUpgraded ? await catalog.QueryAsync(SpaceTable.ListSpaceAsync) : [];
         groups.RemoveAll(static group => group is not { Kind: BlobKind.Mergeable, Blobs: > 1 });
-        if (groups.Exists(IsCompact) && await compact.FindObstacleAsync(cancellationToken) is not null)
-            groups.RemoveAll(IsCompact);
-        return [.. groups.OrderByDescending(static group => group.Units)];
-
-        static bool IsCompact(SpaceRow group) => group.Encoding == BucketEncoding.Compact;
+        List<BucketEncoding> blocked = await columns.SelectBlockedAsync(groups.Select(static group => group.Encoding), cancellationToken);
+        return [.. groups.Where(group => !blocked.Contains(group.Encoding)).OrderByDescending(static group => group.Units)];
     }
 
     private async Task<bool> IsDueAsync(SpaceRow group, bool isUrgent) =>

@@ -15,7 +15,7 @@ namespace Walrus.S3.Maintenance.Moving;
 /// method returns the number of files moved.
 /// </summary>
 internal sealed class BlobRewriter(
-    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, MoveWriter writer, CompactStores compact,
+    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, MoveWriter writer, ColumnStores columns,
     NetworkClock clock)
 {
     private const int MaxPurges = 10, MaxCandidates = 64;
@@ -76,7 +76,7 @@ internal sealed class BlobRewriter(
     public async Task<string?> ExplainWasteAsync(Shortage lacking, CancellationToken cancellationToken)
     {
         List<SparseBlob> blobs = await catalog.ReadAsync(
-            db => db.ListEmptiestBlobsAsync(DateTimeOffset.MaxValue, skipsCompact: false, except: [], MaxCandidates));
+            db => db.ListEmptiestBlobsAsync(DateTimeOffset.MaxValue, skipped: [], except: [], MaxCandidates));
         string? holds = await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync) is []
             ? null
             : "Backups with a hold keep the space of deleted objects. To free it, take a backup without --hold, and then give up the "
@@ -102,14 +102,14 @@ internal sealed class BlobRewriter(
                 + $"{size} of objects that were uploaded one after another. {holds}".TrimEnd();
         }
 
-        return smallest.Encoding == BucketEncoding.Compact && await compact.FindObstacleAsync(cancellationToken) is { } obstacle
-            ? $"The space of deleted objects is freed when compact blobs can be stored again: {obstacle}"
+        return await columns.FindObstacleAsync(smallest.Encoding, cancellationToken) is { } obstacle
+            ? $"The space of deleted objects is freed when {smallest.Encoding.ToName()} blobs can be stored again: {obstacle}"
             : onlyHolds;
     }
 
     private static long[] IdsOf(List<SparseBlob> blobs) => [.. blobs.Select(static blob => blob.Id)];
 
-    // A rewrite keeps the encoding, because rewriting a compact blob in the full encoding would take more space than it frees.
+    // A rewrite keeps the encoding, because a fallback to the full encoding would take more space than it frees.
     private static StorePlan PlanFor(SparseBlob blob) => new(StorePurpose.Rewrite, blob.Encoding) { Grows = blob.IsHeld };
 
     private Demand DemandOf(List<SparseBlob> batch) => budget.DemandOfFiles(batch.Sum(static blob => blob.Live), PlanFor(batch[0]));
@@ -122,9 +122,9 @@ internal sealed class BlobRewriter(
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
         foreach (long blob in _skipped.Keys.Where(blob => _skipped[blob] <= clock.GetUtcNow()))
             _skipped.Remove(blob);
-        bool skipsCompact = compact.FallbackCause is not null && await compact.FindObstacleAsync(cancellationToken) is not null;
+        List<BucketEncoding> blocked = await columns.ListFallingBackAsync(cancellationToken);
         List<SparseBlob> candidates = await catalog.ReadAsync(
-            db => db.ListEmptiestBlobsAsync(untouchedSince, skipsCompact, except: [.. _skipped.Keys], MaxCandidates));
+            db => db.ListEmptiestBlobsAsync(untouchedSince, blocked, except: [.. _skipped.Keys], MaxCandidates));
         List<SparseBlob> batch = await ChooseAsync(candidates, cancellationToken);
         try
         {
@@ -148,8 +148,8 @@ internal sealed class BlobRewriter(
     /// </summary>
     private async Task<List<SparseBlob>> ChooseAsync(List<SparseBlob> candidates, CancellationToken cancellationToken)
     {
-        if (candidates.Exists(IsCompact) && await compact.FindObstacleAsync(cancellationToken) is not null)
-            candidates.RemoveAll(IsCompact);
+        List<BucketEncoding> blocked = await columns.SelectBlockedAsync(candidates.Select(static blob => blob.Encoding), cancellationToken);
+        candidates.RemoveAll(blob => blocked.Contains(blob.Encoding));
         if (candidates is [])
             return [];
         await budget.MeasureAsync();
@@ -159,8 +159,6 @@ internal sealed class BlobRewriter(
         foreach (SparseBlob blob in candidates.Where(blob => CanJoin(batch, blob) && budget.Fits(DemandOf([.. batch, blob]))))
             batch.Add(blob);
         return batch;
-
-        static bool IsCompact(SparseBlob blob) => blob.Encoding == BucketEncoding.Compact;
     }
 
     private bool CanJoin(List<SparseBlob> batch, SparseBlob blob) => batch is [] || (

@@ -10,7 +10,7 @@ namespace Walrus.S3.Maintenance.Moving;
 /// are a range of one index.
 /// </summary>
 internal sealed class BucketConverter(
-    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, CompactStores compact, MoveWriter writer)
+    CatalogDatabase catalog, StoreBudget budget, BlobSizes sizes, ExtentMover mover, ColumnStores columns, MoveWriter writer)
 {
     private const int MaxBlobs = 64;
 
@@ -29,8 +29,8 @@ internal sealed class BucketConverter(
         if (!catalog.IsUpgraded)
             return 0;
         BucketEncoding wanted = (await catalog.QueryAsync(BucketEncodings.ReadAsync))[bucket];
-        List<MovableBlob> blobs = await catalog.QueryAsync(db => db.ListUnconvertedAsync(bucket, wanted, MaxBlobs));
-        if (blobs is [] || (wanted == BucketEncoding.Compact && await compact.FindObstacleAsync(cancellationToken) is not null))
+        List<MovableBlob> blobs = await catalog.ReadAsync(db => db.ListUnconvertedAsync(bucket, wanted, MaxBlobs));
+        if (blobs is [] || await columns.FindObstacleAsync(wanted, cancellationToken) is not null)
             return 0;
 
         await budget.MeasureAsync();
@@ -58,9 +58,9 @@ internal sealed class BucketConverter(
 
         bool isHeld = await catalog.QueryAsync(db => db.IsAnyHeldAsync([.. blobs.Select(static blob => blob.Id)]));
 
-        // A conversion increases the used space if it targets the full encoding, or if a backup still needs the old blobs. It must then
-        // leave room for uploads. Other conversions may use the maintenance reserve.
-        plan = plan with { Grows = isHeld || wanted == BucketEncoding.Full };
+        // A conversion increases the used space if it targets a stronger encoding, or if a backup still needs the old blobs. It must
+        // then leave room for uploads. Other conversions may use the maintenance reserve.
+        plan = plan with { Grows = isHeld || blobs.Exists(blob => blob.Encoding.IsWeakerThan(wanted)) };
         string remedy = isHeld ? "Release the hold of a backup, which keeps the old blobs" : "Delete objects";
         return budget.FindShortage(budget.DemandOfFiles(blobs[0].Live, plan)) is { } shortage
             ? throw S3Exception.QuotaExceeded($"The conversion waits for {shortage}. {remedy}, or add that much.")

@@ -85,6 +85,14 @@ internal sealed class ExtentMover(
         RequireProgress(await MoveAsync(bucket, files, plan, failures, cancellationToken), failures);
     }
 
+    /// <summary>Moves a locked file into a balanced blob of its own, which can then be made permanent. Pauses do not apply.</summary>
+    public async Task IsolateAsync(long bucket, Extent file, CancellationToken cancellationToken)
+    {
+        List<Exception> failures = [];
+        StorePlan plan = new(StorePurpose.Lock, BucketEncoding.Balanced);
+        RequireProgress(await MoveGroupAsync(bucket, [file], plan, failures, cancellationToken), failures);
+    }
+
     /// <summary>Until a change of encoding has been checked, a full bucket may share any extent, so all of them are stored full.</summary>
     private static BucketEncoding ChooseEncoding(BucketEncodings encodings, long bucket) =>
         encodings.PendingChange is null ? encodings[bucket] : BucketEncoding.Full;
@@ -110,7 +118,7 @@ internal sealed class ExtentMover(
         return new StorePlan(plan.Purpose, encoding)
         {
             MakesPack = files.All(IsEncrypted) && (isMerge || wasPack || AvoidsQuilts),
-            Grows = plan.Grows || (encoding == BucketEncoding.Full && files.Any(file => account.IsCompact(file.Location!.Blob))),
+            Grows = plan.Grows || files.Any(file => account.EncodingOf(file.Location!.Blob).IsWeakerThan(encoding)),
             Merges = isMerge ? merges + 1 : merges,
         };
     }

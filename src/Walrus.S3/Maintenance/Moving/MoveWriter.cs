@@ -10,8 +10,8 @@ namespace Walrus.S3.Maintenance.Moving;
 /// last catalog snapshot still points to those blobs, it takes a new snapshot first.
 /// </summary>
 internal sealed class MoveWriter(
-    BlobNetwork network, StoreBudget budget, CompactStores compact, CatalogDatabase catalog, CatalogSnapshots snapshots, CatalogFence fence,
-    BlobDeleter deleter) : BlobWriter(network, budget, compact)
+    BlobNetwork network, StoreBudget budget, ColumnStores columns, CatalogDatabase catalog, CatalogSnapshots snapshots, CatalogFence fence,
+    BlobDeleter deleter) : BlobWriter(network, budget, columns)
 {
     public override async Task<bool> ReclaimAsync(CancellationToken cancellationToken)
     {

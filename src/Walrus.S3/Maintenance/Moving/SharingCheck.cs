@@ -7,8 +7,8 @@ namespace Walrus.S3.Maintenance.Moving;
 
 /// <summary>
 /// Prepares a conversion. An extent follows the encoding of the bucket that owns it, but copies in other buckets may share it, and it must
-/// be full if any of those is. Buckets with different encodings share extents only after one of them has changed. So each change is
-/// followed by one pass over all names, which gives every shared extent to the right bucket. It resumes after a restart.
+/// have the strongest of their encodings. Buckets with different encodings share extents only after one of them has changed. So each change
+/// is followed by one pass over all names, which gives every shared extent to the right bucket. It resumes after a restart.
 /// </summary>
 internal sealed class SharingCheck(CatalogDatabase catalog, ProgressTable saved, BlobSizes sizes, NetworkClock clock)
 {
@@ -41,8 +41,8 @@ internal sealed class SharingCheck(CatalogDatabase catalog, ProgressTable saved,
     private static bool ShouldOwn(long bucket, int references, OwnedExtent extent, BucketEncodings encodings) =>
         (encodings[bucket], encodings[extent.Owner]) switch
         {
-            (BucketEncoding.Full, BucketEncoding.Compact) => true,
-            (BucketEncoding.Compact, BucketEncoding.Full) => encodings.HasPendingChange(bucket) && references == extent.References,
+            var (own, owners) when owners.IsWeakerThan(own) => true,
+            var (own, owners) when own != owners => encodings.HasPendingChange(bucket) && references == extent.References,
 
             // A conversion finds only the bucket's own blobs, so its files in another bucket's pack are transferred again.
             _ when bucket == extent.Owner => extent.BlobOwner is { } other && other != bucket,

@@ -18,8 +18,8 @@ namespace Walrus.S3.Maintenance.Snapshots;
 internal sealed class CatalogSnapshots(
     S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, SnapshotReader reader, BlobAccount account, BlobDeleter deleter,
     BlobSizes sizes, SpoolSpace space, NetworkClock clock, CatalogFence fence, BlobNetwork network, StoreBudget budget,
-    CompactStores compact, HoldRecovery holds, SpareSpace spare, ChangeGate changes, SnapshotRetention retention)
-    : BlobWriter(network, budget, compact)
+    ColumnStores columns, HoldRecovery holds, SpareSpace spare, ChangeGate changes, SnapshotRetention retention)
+    : BlobWriter(network, budget, columns)
 {
     // The maximum number of incremental snapshots before they are merged into one. Each is a blob that must be paid for.
     private const int MaxIncrements = 96;

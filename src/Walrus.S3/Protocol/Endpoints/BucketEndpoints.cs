@@ -14,7 +14,7 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Lists, creates, converts and deletes buckets.</summary>
-internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, CompactStores compact, SharingCheck sharing, UpgradeGate gate)
+internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, ColumnStores columns, SharingCheck sharing, UpgradeGate gate)
 {
     private const string ArnHeader = "x-amz-bucket-arn";
 
@@ -52,8 +52,8 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         bucket = bucket with { Settings = bucket.Settings.WithUndo(undo, request.Now) };
         if (request.Found.Bucket is null && undo > TimeSpan.Zero)
             gate.RequireUndo();
-        if (request.Found.Bucket is null && bucket.Encoding == BucketEncoding.Compact)
-            await compact.RequireSupportAsync(request.Aborted);
+        if (request.Found.Bucket is null)
+            await columns.RequireSupportAsync(bucket.Encoding, request.Aborted);
         if ((request.Found.Bucket ?? await catalog.WriteAsync(db => TryInsertAsync(db, bucket), request.Aborted)) is { } existing)
             RequireSameBucket(request, existing, bucket);
         request.Response.Headers.Location = $"/{bucket.Name}";
@@ -65,8 +65,7 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
     {
         BucketEncoding encoding = BucketEncodingNames.Parse("encoding", request.Parameter("encoding"));
         await catalog.RequireUpgradeAsync("Setting a bucket's encoding", request.Aborted);
-        if (encoding == BucketEncoding.Compact)
-            await compact.RequireSupportAsync(request.Aborted);
+        await columns.RequireSupportAsync(encoding, request.Aborted);
         await catalog.WriteAsync(async db => await db.SetEncodingAsync(await db.GetBucketAsync(name), encoding), request.Aborted);
 
         // Until the check has finished, a backup must cover every blob. One step is enough for most catalogs.

@@ -70,10 +70,10 @@ internal sealed class PartReceiver(
         if (to.Encoding == BucketEncoding.Compact)
             return from.Settings.HasLock || !to.Settings.HasLock;
 
-        // The source's bucket may still be converting to full blobs.
+        // The source's bucket may still be converting from a weaker encoding.
         IEnumerable<long> ids = request.Source.Object.Segments.Select(static segment => segment.Extent);
         List<Extent> extents = await catalog.QueryAsync(db => db.FindExtentsAsync(ids));
-        return !extents.Exists(extent => extent.Location is { } place && account.IsCompact(place.Blob));
+        return !extents.Exists(extent => extent.Location is { } place && account.EncodingOf(place.Blob).IsWeakerThan(to.Encoding));
     }
 
     private static bool HasSameEncryption(S3Request request, ObjectAttributes target) =>

@@ -93,7 +93,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
 
     /// <summary>Whether a public file awaits its conversion, after which a link to its current blob would no longer work.</summary>
     private bool WouldBreakLink(Bucket bucket, Extent extent, BlobLocation location) =>
-        extent.SealedKey is null && account.IsCompact(location.Blob) != (bucket.Encoding == BucketEncoding.Compact);
+        extent.SealedKey is null && account.EncodingOf(location.Blob) != bucket.Encoding;
 
     private static StoredObject Find(S3Request request) => request.RequireObject(request.Found.Object);
 

@@ -16,7 +16,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Serves <c>GET /_walrus/status</c>: what the caller's buckets hold, what they cost, and how much more fits.</summary>
 internal sealed class StatusEndpoint(
-    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, CompactStores compact, SpaceMeter meter,
+    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, ColumnStores columns, SpaceMeter meter,
     WebhookMonitor webhooks, MovePause pause, StoreBudget budget, NetworkClock clock)
 {
     public async Task GetAsync(S3Request request)
@@ -61,7 +61,8 @@ internal sealed class StatusEndpoint(
             DefaultEncoding = setup.Settings.Encoding.ToName(),
             DefaultUndoSeconds = (long)setup.Settings.Undo.TotalSeconds,
             ReplacedUntil = isRoot ? await ReplacedBlobs.FindEndAsync(db) : null,
-            Fallback = compact.FallbackCause,
+            Fallback = columns.FindFallbackCause(BucketEncoding.Compact),
+            BalancedFallback = columns.FindFallbackCause(BucketEncoding.Balanced),
             FreeBytes = Math.Max(unsold, 0),
             ReusableBytes = Math.Max(spare + Math.Min(unsold, 0), 0),
             FreeingBytes = freeing,
@@ -106,7 +107,8 @@ internal sealed class StatusEndpoint(
                 CompactBytes: SumLive(static group => group.Encoding == BucketEncoding.Compact),
                 ConvertingBytes: SumLive(group => group.NeedsConversionTo(bucket.Encoding)),
                 ChargedBytes: used.Units * BlobSizes.UnitBytes,
-                FreeingBytes: ChargedBytes(space.Where(IsReleased))),
+                FreeingBytes: ChargedBytes(space.Where(IsReleased)),
+                BalancedBytes: SumLive(static group => group.Encoding == BucketEncoding.Balanced)),
         };
 
         long SumLive(Func<SpaceRow, bool> counts) => space.Where(counts).Sum(static group => group.Live);
@@ -119,18 +121,18 @@ internal sealed class StatusEndpoint(
     }
 
     /// <summary>
-    /// Estimates the bytes of large objects that fit in the capacity and on this process's disks. During a fallback, compact buckets get
+    /// Estimates the bytes of large objects that fit in the capacity and on this process's disks. During a fallback, other buckets get
     /// full blobs too.
     /// </summary>
     private S3RoomBody EstimateRoom(double capacity)
     {
-        BucketEncoding ofCompactBuckets = compact.FallbackCause is null ? BucketEncoding.Compact : BucketEncoding.Full;
         ProcessSpaceBody[] measured = meter.Measure() is { } local ? [local] : [];
-        return new S3RoomBody(Fit(BucketEncoding.Full), Fit(ofCompactBuckets));
+        return new S3RoomBody(Fit(BucketEncoding.Full), Fit(BucketEncoding.Compact), Fit(BucketEncoding.Balanced));
 
-        long Fit(BucketEncoding encoding)
+        long Fit(BucketEncoding wanted)
         {
-            double bytes = Math.Min(capacity, SpaceMeter.FindDiskLimit(measured, sizes.Parameters.Shards, BlobSizes.TypeOf(encoding)));
+            BucketEncoding encoding = columns.FindFallbackCause(wanted) is null ? wanted : BucketEncoding.Full;
+            double bytes = Math.Min(capacity, SpaceMeter.FindDiskLimit(measured, sizes.Parameters.Shards, encoding.ToType()));
             return (long)(bytes * sizes.ExtentBytes(encoding) / sizes.EncodedLength(sizes.ExtentBytes(encoding), encoding));
         }
     }

@@ -7,17 +7,17 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Tests;
 
-/// <summary>A compact blob that a test has stored through a gateway.</summary>
+/// <summary>A compact or balanced blob that a test has stored through a gateway.</summary>
 internal sealed record CompactBlob(BlobId Id, byte[] Content)
 {
     public Uri Path => new($"/v1/blobs/{Id}", UriKind.Relative);
 
-    public static async Task<CompactBlob> StoreAsync(HttpClient gateway, int length)
+    public static async Task<CompactBlob> StoreAsync(HttpClient gateway, int length, string encoding = "compact")
     {
         byte[] bytes = new byte[length];
         new Random(length).NextBytes(bytes);
         using ByteArrayContent content = new(bytes);
-        Uri route = new("/v1/blobs?epochs=10&encoding_type=compact", UriKind.Relative);
+        Uri route = new($"/v1/blobs?epochs=10&encoding_type={encoding}", UriKind.Relative);
         using HttpResponseMessage response = await gateway.PutAsync(route, content);
         string body = await response.Content.ReadAsStringAsync();
         Assert.True(response.IsSuccessStatusCode, body);

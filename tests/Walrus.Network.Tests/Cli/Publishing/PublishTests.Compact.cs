@@ -116,6 +116,6 @@ public sealed partial class PublishTests
     private async Task AssertCompactAsync(JsonElement published, params bool[] expected)
     {
         BlobId[] blobs = await ListBlobsAsync(published);
-        Assert.Equal(expected, (await live.GetAsync()).Ledger.Read(machine => Array.ConvertAll(blobs, machine.IsCompact)));
+        Assert.Equal(expected, (await live.GetAsync()).Ledger.Read(machine => Array.ConvertAll(blobs, machine.HasColumns)));
     }
 }

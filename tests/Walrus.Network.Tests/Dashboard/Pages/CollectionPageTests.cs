@@ -35,7 +35,7 @@ public sealed class CollectionPageTests(LiveNetwork live) : PageContext(live)
     {
         IRenderedComponent<CollectionsPage> list = await ShowAsync<CollectionsPage>();
         Assert.DoesNotContain("--encoding", list.Find("pre").TextContent, StringComparison.Ordinal);
-        await list.Find("[aria-labelledby=publish] input").ChangeAsync(new ChangeEventArgs { Value = true });
+        await list.Find("[aria-labelledby=publish] select").ChangeAsync(new ChangeEventArgs { Value = "Compact" });
         Assert.EndsWith(" --encoding compact", list.Find("pre").TextContent, StringComparison.Ordinal);
 
         PublishOptions options = new() { Encoding = EncodingType.Compact };

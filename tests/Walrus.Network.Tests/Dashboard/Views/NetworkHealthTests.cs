@@ -30,7 +30,7 @@ public sealed class NetworkHealthTests
     public void The_summary_describes_the_weakest_stored_encoding(int away, string headline, string sentence)
     {
         NetworkMoment moment = Ledger.Take([.. Enumerable.Range(0, away)]);
-        NetworkHealth health = NetworkHealth.Of(moment with { Ledger = moment.Ledger with { HasCompactBlobs = true } });
+        NetworkHealth health = NetworkHealth.Of(moment with { Ledger = moment.Ledger with { Weakest = EncodingType.Compact } });
         Assert.Equal((headline, $"{away} of 10 nodes are down. {sentence}"), (health.Headline, health.Sentence));
     }
 

@@ -82,7 +82,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         TestPublisher gateway = new(Network);
         byte[] bytes = GatewayFixture.Bytes(4, 21_000);
 
-        CompactAttempt[] stores = await WithoutAsync<CompactAttempt[]>(
+        ColumnAttempt[] stores = await WithoutAsync<ColumnAttempt[]>(
             [Network.Nodes[4]], async () => [await TryStoreAsync(gateway, bytes), await TryStoreAsync(gateway, [4])]);
 
         Assert.All(stores, store => Assert.Contains(Network.Nodes[4].Name, store.Obstacle, StringComparison.Ordinal));
@@ -92,7 +92,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         Address payer = gateway.Account.Address;
         Assert.True(Network.Ledger.Read(machine => machine.OwnedReservations(payer).Any(space => space.Size == released)));
 
-        await Until("the node is known to be back", async () => await gateway.Publisher.FindCompactObstacleAsync(Test) is null);
+        await Until("the node is known to be back", async () => await FindObstacleAsync(gateway) is null);
         Assert.Null((await TryStoreAsync(gateway, [5])).Obstacle);
     }
 
@@ -104,12 +104,12 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         TestPublisher gateway = new(
             Network, request => frozen.Url.IsBaseOf(request.RequestUri!) ? thaw.Task : Task.FromResult<HttpResponseMessage?>(null));
 
-        CompactAttempt store = await TryStoreAsync(gateway, [6]);
+        ColumnAttempt store = await TryStoreAsync(gateway, [6]);
 
         Assert.Contains($"{frozen.Name} (no progress for 8 s)", store.Obstacle, StringComparison.Ordinal);
-        Assert.NotNull(await gateway.Publisher.FindCompactObstacleAsync(Test));
+        Assert.NotNull(await FindObstacleAsync(gateway));
         thaw.SetResult(null);
-        await Until("the node is known to be back", async () => await gateway.Publisher.FindCompactObstacleAsync(Test) is null);
+        await Until("the node is known to be back", async () => await FindObstacleAsync(gateway) is null);
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
             return request.RequestUri!.AbsolutePath.Contains($"{compact}", StringComparison.Ordinal) ? WatchedConnector.Unwritable() : null;
         });
 
-        CompactAttempt store = await TryStoreAsync(gateway, [14]);
+        ColumnAttempt store = await TryStoreAsync(gateway, [14]);
 
         Assert.Null(store.Outcome);
         Assert.NotNull(store.Obstacle);
@@ -136,7 +136,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         TestPublisher gateway = new(Network);
         ObjectId other = await RegisterAsync(Encoder.ComputeMetadata(new MemoryBlobSource(new byte[] { 7 })));
 
-        CompactAttempt store = await TryStoreAsync(gateway, [7]);
+        ColumnAttempt store = await TryStoreAsync(gateway, [7]);
 
         Assert.NotEqual(other, Assert.IsType<PublishOutcome.NewlyCreated>(store.Outcome).Blob.Id);
     }
@@ -247,8 +247,12 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         Assert.Equal(until, status.Kept!.EndEpoch);
     }
 
-    private static Task<CompactAttempt> TryStoreAsync(TestPublisher gateway, byte[] bytes) =>
-        gateway.Publisher.TryStoreCompactAsync(new MemoryBlobSource(bytes), Request, gateway.Publisher.Now(), Test);
+    private static ValueTask<string?> FindObstacleAsync(TestPublisher gateway) =>
+        gateway.Publisher.FindObstacleAsync(EncodingType.Compact, Test);
+
+    private static Task<ColumnAttempt> TryStoreAsync(TestPublisher gateway, byte[] bytes) =>
+        gateway.Publisher.TryStoreColumnsAsync(
+            new MemoryBlobSource(bytes), Request with { Encoding = EncodingType.Compact }, gateway.Publisher.Now(), Test);
 
     private static async Task<T> WithoutAsync<T>(WalrusTestNode[] nodes, Func<Task<T>> action)
     {

@@ -16,17 +16,19 @@ public sealed class ServePlanTests : IDisposable
     public void Dispose() => _site.Dispose();
 
     [Theory]
-    [InlineData("a", 4, true)]
-    [InlineData("a b", 4, false)]
-    [InlineData("a b c", 3, false)]
-    [InlineData("a b c,d e", 4, true)]
-    public void A_new_server_has_nodes_for_its_disks_and_opens_only_S3_and_the_dashboard(string names, int nodes, bool isCompact)
+    [InlineData("a", 4, "compact")]
+    [InlineData("a b", 4, "balanced")]
+    [InlineData("a b c", 3, "balanced")]
+    [InlineData("a b c,d e", 4, "balanced")]
+    [InlineData("a b c d e f g h i j k l", 12, "balanced")]
+    [InlineData("a b c d e f g h i j k l m", 13, "compact")]
+    public void A_new_server_has_nodes_for_its_disks_and_opens_only_S3_and_the_dashboard(string names, int nodes, string encoding)
     {
         string[] disks = _site.Disks(names);
         ServerOptions options = _site.Plan(_site.Request(disks));
 
         Assert.Equal(disks, options.Disks);
-        Assert.Equal((nodes, isCompact), (options.Nodes, options.S3Settings.Encoding == BucketEncoding.Compact));
+        Assert.Equal((nodes, encoding), (options.Nodes, options.S3Settings.Encoding.ToName()));
         Assert.Equal((false, true, 1L << 30), (options.Dev, options.KeysOnDisks, options.EventLogSize));
         IPAddress all = Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any;
         Assert.Equal((true, 0), (options.GatewaySettings.PaysOnlyForOwner, options.S3BucketMetrics));
@@ -109,8 +111,8 @@ public sealed class ServePlanTests : IDisposable
     public void Added_disks_change_neither_the_nodes_nor_the_encoding()
     {
         _site.Start(_site.Request(_site.Disks("a b c")));
-        ServerOptions options = _site.Plan(_site.Request(_site.Disks("d c b a")));
-        Assert.Equal((4, 3, BucketEncoding.Full), (options.Disks!.Count, options.Nodes, options.S3Settings.Encoding));
+        ServerOptions options = _site.Plan(_site.Request(_site.Disks("m l k j i h g f e d c b a")));
+        Assert.Equal((13, 3, BucketEncoding.Balanced), (options.Disks!.Count, options.Nodes, options.S3Settings.Encoding));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
 
@@ -38,7 +39,7 @@ public sealed class DiskPlanTests
         MemberState[] nodes = [.. Shards.Select(static node => new MemberState(node.Key, node.Value))];
         NodeDeviceBody[] devices =
             [.. layout.Split(' ').SelectMany(static (disk, number) => disk.Select(node => new NodeDeviceBody($"{node}", $"{number}")))];
-        Assert.Equal(new ToleranceBody(writes, reads), new Margin(nodes, 10, HasCompactBlobs: false, new(devices)).OfDisks());
+        Assert.Equal(new ToleranceBody(writes, reads), new Margin(nodes, 10, EncodingType.RS2, new(devices)).OfDisks());
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Outlook;
 using Walrus.Hosting.Health;
@@ -19,7 +20,8 @@ public sealed class CompactRiskTests
     public void A_layout_is_a_risk_if_only_full_blobs_survive_one_failure(int nodes, int disks, int hosts, string? unit)
     {
         IEnumerable<int> all = Enumerable.Range(0, nodes);
-        string? risk = Margin.FindCompactRisk(
+        string? risk = Margin.FindRisk(
+            EncodingType.Compact,
             [.. all.Select(node => ($"n{node}", 300 / nodes + (node == 0 ? 1 : 0)))],
             [.. all.Select(node => new NodeDeviceBody($"n{node}", $"{node % disks}", $"{node % hosts}"))]);
         Assert.Equal(unit is null ? null : $"{unit} shards, so compact blobs would not survive its loss.", risk);
@@ -32,19 +34,19 @@ public sealed class CompactRiskTests
         Assert.Contains("Stopping another node", Explain(down: 3), StringComparison.Ordinal);
         Assert.Contains("Some may be unreadable", Explain(down: 4), StringComparison.Ordinal);
 
-        static string? Explain(int down) => CompactProblems.Explain(new Margin(
+        static string? Explain(int down) => ColumnProblems.Explain(new Margin(
             [.. Enumerable.Range(0, 10).Select(node => new MemberState($"n{node}", 10, Responds: node >= down))],
-            Shards: 100, HasCompactBlobs: true, DiskLayout.Unknown));
+            Shards: 100, EncodingType.Compact, DiskLayout.Unknown));
     }
 
     [Fact]
     public void The_forecast_counts_full_blobs_while_a_node_is_down_but_does_not_count_them_twice()
     {
         FallbackForecast forecast = new();
-        Assert.Equal(100, forecast.Correct("disk", measured: 100, fullBytes: 0, compactBytes: 5));
-        forecast.IsFallingBack = true;
-        Assert.Equal(150, forecast.Correct("disk", measured: 100, fullBytes: 5, compactBytes: 5));
-        Assert.Equal(300, forecast.Correct("disk", measured: 100, fullBytes: 0, compactBytes: 5));
-        Assert.Equal(310, forecast.Correct("disk", measured: 310, fullBytes: 0, compactBytes: 5));
+        Assert.Equal(100, forecast.Correct("disk", measured: 100, new(Full: new(1, 0), Compact: new(1, 5))));
+        forecast.FallingBack = [EncodingType.Compact];
+        Assert.Equal(150, forecast.Correct("disk", measured: 100, new(Full: new(1, 5), Compact: new(1, 5))));
+        Assert.Equal(300, forecast.Correct("disk", measured: 100, new(Full: new(1, 0), Compact: new(1, 5))));
+        Assert.Equal(310, forecast.Correct("disk", measured: 310, new(Full: new(1, 0), Compact: new(1, 5))));
     }
 }

@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Tests;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
@@ -25,12 +26,12 @@ public sealed class MarginTests
     {
         Margin margin = Create(disks, (node, member) => member with { Responds = node >= down });
         NetworkMoment moment = new TestLedger(nodes: 10, shards: 100).Take([.. Enumerable.Range(0, down)]);
-        moment = moment with { Ledger = moment.Ledger with { HasCompactBlobs = true }, Layout = margin.Layout };
+        moment = moment with { Ledger = moment.Ledger with { Weakest = EncodingType.Compact }, Layout = margin.Layout };
         bool isExhausted = level is OutlookBody.Warning or OutlookBody.Critical;
 
         Assert.Equal(level, ClusterOutlook.DescribeRedundancy(margin, []).Level);
         Assert.Equal(isExhausted, margin.IsExhausted);
-        Assert.Equal(isExhausted, CompactProblems.Explain(margin) is not null);
+        Assert.Equal(isExhausted, ColumnProblems.Explain(margin) is not null);
         Assert.Equal(isExhausted, NetworkHealth.Of(moment).Level >= Level.Warning);
     }
 
@@ -61,7 +62,7 @@ public sealed class MarginTests
     {
         IEnumerable<int> nodes = Enumerable.Range(0, 10);
         return new Margin(
-            [.. nodes.Select(node => change(node, new MemberState($"node-{node}", Shards: 10)))], Shards: 100, HasCompactBlobs: true,
+            [.. nodes.Select(node => change(node, new MemberState($"node-{node}", Shards: 10)))], Shards: 100, EncodingType.Compact,
             new DiskLayout([.. nodes.Select(node => new NodeDeviceBody($"node-{node}", $"{node * disks / 10}"))]));
     }
 }

@@ -31,7 +31,7 @@ public sealed class CompactCollectionTests
         await network.Nodes[2].StartAsync();
         PublishedCollection published = await walrus.Collections.PublishAsync(files, Compact);
         BlobId pack = (await walrus.Collections.OpenAsync(published.Id)).Blobs.First();
-        Assert.Equal((true, 1), network.Ledger.Read(machine => (machine.IsCompact(pack), machine.FindBlob(pack)!.Objects.Count)));
+        Assert.Equal((true, 1), network.Ledger.Read(machine => (machine.HasColumns(pack), machine.FindBlob(pack)!.Objects.Count)));
     }
 
     [Fact]

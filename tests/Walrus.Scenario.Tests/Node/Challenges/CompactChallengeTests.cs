@@ -59,7 +59,7 @@ public sealed class CompactChallengeTests : IAsyncLifetime
             .Where(static finding => !finding.IsPaid).ToLookup(static finding => finding.Node, static finding => finding.Reason);
         Assert.Equal(2, unpaid.Count);
         Assert.All(unpaid[_network.Nodes[1].Id], static reason => Assert.Matches(@"it lacked \d+ of its 12 symbols", reason));
-        Assert.All(unpaid[_network.Nodes[4].Id], static reason => Assert.Matches(@"its symbol of compact blob \S+ is wrong", reason));
+        Assert.All(unpaid[_network.Nodes[4].Id], static reason => Assert.Matches(@"its symbol of blob \S+ is wrong", reason));
     }
 
     [Fact]

@@ -70,7 +70,9 @@ internal sealed class DishonestWriter
     private BlobMetadata ReplaceRoot(BlobMetadata honest, int row)
     {
         if (honest.EncodingType == EncodingType.Compact)
-            return new(honest.UnencodedLength, honest.ColumnRoots.SetItem(row, CompactColumns.TreeOf(_foreign).Root), honest.RowHashes);
+            return new(
+                honest.EncodingType, honest.UnencodedLength, honest.ColumnRoots.SetItem(row, CompactColumns.TreeOf(_foreign).Root),
+                honest.RowHashes);
         Bytes32 root = new SliverExpansion(_foreign, _committee.Parameters).Root;
         return new(honest.EncodingType, honest.UnencodedLength, honest.Pairs.SetItem(row, honest.Pairs[row] with { PrimaryRoot = root }));
     }
@@ -84,7 +86,7 @@ internal sealed class DishonestWriter
         {
             Sliver primary = pair.Value == _foreign.Index.Value ? _foreign : _slivers[pair, Axis.Primary];
             await node.PutSliverAsync(Blob, pair, Axis.Primary, primary.ToBytes(), test);
-            if (!_metadata.IsCompact)
+            if (!_metadata.HasColumns)
                 await node.PutSliverAsync(Blob, pair, Axis.Secondary, _slivers[pair, Axis.Secondary].ToBytes(), test);
         }
 

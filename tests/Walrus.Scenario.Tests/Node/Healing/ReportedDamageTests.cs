@@ -81,7 +81,7 @@ public sealed class ReportedDamageTests : IAsyncLifetime
         await ((IBitRot)store).RotAsync(rate: 1, seed: 1, Test);
         using BoundedWork work = new();
         ChallengeAnswerer answerer = new(store, NodeMonitor.Committee(Network).Parameters, work);
-        SampledBlobs sample = Network.Ledger.Read(machine => SampledBlobs.Split([.. blobs.Order()], machine.IsCompact));
+        SampledBlobs sample = Network.Ledger.Read(machine => SampledBlobs.Split([.. blobs.Order()], machine.HasColumns));
         ChallengeQuestion question = answerer.Ask(default, sample, static _ => 0);
 
         NodeAnswers answers = await answerer.AnswerAsync(question, NodeMonitor.Member(Network, 1).Shards, static _ => false, Test);

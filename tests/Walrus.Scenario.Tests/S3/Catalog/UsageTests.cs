@@ -134,7 +134,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
         Assert.Empty(await db.FindLostBlobsAsync(Batch));
         Assert.Empty(await db.FindExposedQuiltsAsync(Batch));
         Assert.Empty(await db.FindDeadBlobsAsync(BlobTable.NoBucket, TimeSpan.Zero, Batch));
-        Assert.Empty(await db.ListEmptiestBlobsAsync(db.Now, skipsCompact: false, except: [], Batch));
+        Assert.Empty(await db.ListEmptiestBlobsAsync(db.Now, skipped: [], except: [], Batch));
         Assert.Empty(await db.ListMostlyDeadBlobsAsync(bucket: 1, TimeSpan.Zero, skipsHeld: true, Batch));
         Assert.Single(await db.FindUsesAsync([100]));
         Assert.Empty(await db.ListActiveHoldsAsync());

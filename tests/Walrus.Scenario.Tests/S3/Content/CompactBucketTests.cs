@@ -1,9 +1,6 @@
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
-using Walrus.Gateway.Tests.Publishing;
-using Walrus.Hosting.Transport;
 using Walrus.Ledger.Commands;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
@@ -29,7 +26,7 @@ public sealed class CompactBucketTests(Networks networks)
         Assert.Equal(4, bucket.OwnedBlobs().Length);
         Assert.InRange(bucket.ChargedBytes(), sizes.Sum(), 1.6 * sizes.Sum());
         Assert.Equal("17", (await bucket.GetAsync("4000")).Headers["x-walrus-blob-offset"]);
-        Assert.DoesNotContain(bucket.OwnedBlobs(snapshots: true), blob => bucket.Service<BlobAccount>().IsCompact(blob.BlobId));
+        Assert.DoesNotContain(bucket.OwnedBlobs(snapshots: true), blob => blob.EncodingType != EncodingType.RS2);
 
         await SnapshotTests.LoseDatabaseAsync(bucket);
         (await bucket.SendAsync("POST /_walrus/restore")).Is("200");
@@ -189,40 +186,8 @@ public sealed class CompactBucketTests(Networks networks)
 
     internal static async Task WaitForAllNodesAsync(TestBucket bucket)
     {
-        CompactStores compact = bucket.Service<CompactStores>();
-        await Until("the node is known to be back", async () => await compact.FindObstacleAsync(CancellationToken.None) is null);
+        ColumnStores columns = bucket.Service<ColumnStores>();
+        await Until("the node is known to be back", async () => await columns.FindObstacleAsync(BucketEncoding.Compact, default) is null);
         await bucket.WaitAsync(minutes: 5);
-    }
-
-    /// <summary>A transport that can block all requests to one node, or reject the requests that match a predicate.</summary>
-    private sealed class FreezingTransport : INodeTransport
-    {
-        private readonly MemoryTransport _inner = new();
-
-        public Func<HttpRequestMessage, Task<bool>> Refuses { get; set; } = static _ => Task.FromResult(false);
-
-        public Uri? Frozen { get; set; }
-
-        public TaskCompletionSource Thaw { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public HttpMessageHandler HandlerFor(Uri nodeUrl) => new Handler(this) { InnerHandler = _inner.HandlerFor(nodeUrl) };
-
-        public void Configure(IWebHostBuilder web, HostedNode node) => _inner.Configure(web, node);
-
-        public void Opened(HostedNode node, IServiceProvider application) => _inner.Opened(node, application);
-
-        public void Closing(HostedNode node) => _inner.Closing(node);
-
-        private sealed class Handler(FreezingTransport transport) : DelegatingHandler
-        {
-            protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-            {
-                if (await transport.Refuses(request))
-                    return WatchedConnector.Unwritable();
-                if (transport.Frozen?.Authority == request.RequestUri!.Authority)
-                    await transport.Thaw.Task.WaitAsync(cancellationToken);
-                return await base.SendAsync(request, cancellationToken);
-            }
-        }
     }
 }

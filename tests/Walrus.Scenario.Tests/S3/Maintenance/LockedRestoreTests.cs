@@ -134,7 +134,7 @@ public sealed class LockedRestoreTests(Networks networks)
         await bucket.AssertHoldsAsync($"other?versionId={unsaved}", [2]);
     }
 
-    private static async Task DestroyBlobsAsync(TestBucket bucket)
+    internal static async Task DestroyBlobsAsync(TestBucket bucket)
     {
         foreach ((int index, BlobObject blob) in bucket.OwnedBlobs().Concat(bucket.OwnedBlobs(snapshots: true)).Index())
         {

@@ -39,8 +39,12 @@ internal sealed class Clients(int seed, Site site, Requests requests, Timeline t
     public async Task FillAsync(Step.Fill step)
     {
         S3StatusBody status = await site.GetStatusAsync();
-        bool isCompact = status.Buckets.Single(bucket => bucket.Name == step.Bucket).Encoding == "compact";
-        long room = isCompact ? status.Room!.CompactBytes : status.Room!.FullBytes;
+        long room = status.Buckets.Single(bucket => bucket.Name == step.Bucket).Encoding switch
+        {
+            "compact" => status.Room!.CompactBytes,
+            "balanced" => status.Room!.BalancedBytes!.Value,
+            _ => status.Room!.FullBytes,
+        };
         await PutAsync(new Step.Put(step.Bucket, Count: (int)(room * step.Percent / 100 / step.Bytes) + 1, step.Bytes, step.Clients));
     }
 

@@ -19,7 +19,7 @@ internal sealed class Planner(int seed)
     public (Layout Layout, List<Step> Steps) Draw()
     {
         Layout layout = new(
-            Shards: Pick(10, 10, 10, 22, 31), NodeMiB: Pick(8, 12), InlineKiB: Pick(4, 64), Pick("full", "full", "compact"));
+            Shards: Pick(10, 10, 10, 22, 31), NodeMiB: Pick(8, 12), InlineKiB: Pick(4, 64), Pick("full", "balanced", "compact"));
         for (int round = 0; round < Rounds; round++)
             AddRound(Pick(Buckets), layout);
         _steps.AddRange([new Step.CheckSpace(), new Step.CheckIdle(), new Step.CheckReads()]);

@@ -68,7 +68,7 @@ internal sealed class Restores(Site site, Requests requests, Clients clients, Ti
 
     public async Task<string> SwitchEncodingAsync(string bucket)
     {
-        string encoding = (await ListEncodingsAsync())[bucket] == "full" ? "compact" : "full";
+        string encoding = Encodings.After((await ListEncodingsAsync())[bucket]!);
         await site.S3.SetEncodingAsync(bucket, encoding, CancellationToken.None);
         UncoverLargeObjects(bucket, _archives);
         return encoding;

@@ -22,7 +22,7 @@ internal sealed class RewindSimulation(int seed, Site site)
     private readonly List<(DateTimeOffset Time, ImmutableDictionary<string, Entry> Objects)> _moments = [];
     private ImmutableDictionary<string, Entry> _objects = ImmutableDictionary<string, Entry>.Empty;
     private int _uploads;
-    private bool _isCompact = true;
+    private string _encoding = "compact";
 
     private sealed record Entry(Payload Payload, string ContentType, string Note);
 
@@ -65,8 +65,8 @@ internal sealed class RewindSimulation(int seed, Site site)
 
     private async Task ConvertAsync()
     {
-        _isCompact = !_isCompact;
-        await site.S3.SetEncodingAsync(Bucket, _isCompact ? "compact" : "full", default);
+        _encoding = Encodings.After(_encoding);
+        await site.S3.SetEncodingAsync(Bucket, _encoding, default);
         Task converting = site.WaitAsync(TimeSpan.FromMinutes(80));
         await RewindAndUndoAsync();
         await converting;

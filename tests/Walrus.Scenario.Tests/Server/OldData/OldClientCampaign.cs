@@ -8,10 +8,12 @@ namespace Walrus.Server.Tests;
 [LinuxOnly]
 public sealed class OldClientCampaign
 {
-    [Fact]
-    public async Task The_previous_release_stores_reads_and_verifies_its_blobs_beside_compact_ones()
+    [Theory]
+    [InlineData(ReleasedServer.Release12, "compact")]
+    [InlineData(ReleasedServer.Release14, "balanced")]
+    public async Task The_previous_release_stores_reads_and_verifies_its_blobs_beside_a_new_encoding(string release, string encoding)
     {
-        string program = await ReleasedServer.BuildCommandAsync(ReleasedServer.Release12);
+        string program = await ReleasedServer.BuildCommandAsync(release);
         using TemporaryFolder data = new();
         using TemporaryFolder files = new();
         await using HostedServer server = await HostedServer.StartAsync(ServerPorts.Find(), data.Path, "--nodes", "4", "--shards", "10");
@@ -19,7 +21,7 @@ public sealed class OldClientCampaign
         string wallet = Path.Combine(data.Path, "keys", "development.account.key");
         await File.WriteAllTextAsync(files.Of("file"), "content");
         await HostedCommand.OutputAsync(
-            "store", files.Of("file"), "--encoding", "compact", "--epochs", "5", "--wallet", wallet, "--url", url);
+            "store", files.Of("file"), "--encoding", encoding, "--epochs", "5", "--wallet", wallet, "--url", url);
 
         string stored = await RunOldAsync("store", files.Of("file"), "--epochs", "5", "--wallet", wallet, "--json", "--url", url);
         JsonElement created = JsonElement.Parse(stored)[0].GetProperty("blobStoreResult").GetProperty("newlyCreated");

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Files;
 using Walrus.Client.S3;
 using Walrus.Hosting.Serving;
@@ -40,6 +41,12 @@ internal sealed class ServedSite : IAsyncDisposable
     /// <summary>The options of the next start.</summary>
     public Dictionary<string, string> Options { get; }
 
+    /// <summary>Replaces services of the server at each start.</summary>
+    public Action<IServiceCollection>? Replace { get; set; }
+
+    /// <summary>Whether the next start has the development controls. A network that exists keeps its production rules.</summary>
+    public bool IsDevelopment { get; set; }
+
     public ServedFolder Folder => new(PathOf("data"));
 
     public HostedServer Server => _server!;
@@ -58,7 +65,7 @@ internal sealed class ServedSite : IAsyncDisposable
     {
         await StopAsync();
         ServeRequest request = new([.. Disks.All.Select(static disk => disk.Folder)], Options) { SelfSigned = selfSigned, Forget = forget };
-        _server = await HostedServer.ServeAsync(request, Disks, variables);
+        _server = await HostedServer.ServeAsync(request, Disks, variables, Replace, IsDevelopment);
     }
 
     public async Task StopAsync()

@@ -31,7 +31,7 @@ public enum Accident
     DatabaseWentBack,
 
     /// <summary>
-    /// One bucket changes from the full encoding to the compact encoding, and another does the reverse. A run that includes this scenario
+    /// Three buckets, one in each encoding, each change to the next one. A run that includes this scenario
     /// uses both encodings from the start.
     /// </summary>
     Convert,

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
 
@@ -33,7 +34,8 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
         // Check the status first, because reads trigger the repair of missing data.
         await WaitForShardsAsync();
         Verdict verdict = await WaitForVerdictAsync(site.Listed, isRecovering: true);
-        Assert.True(verdict.Claim >= site.Layout.FindMargin(users.UsesBothEncodings), $"The full margin has not returned. {verdict}");
+        EncodingType weakest = users.UsesAllEncodings ? EncodingType.Compact : EncodingType.RS2;
+        Assert.True(verdict.Claim >= site.Layout.FindMargin(weakest), $"The full margin has not returned. {verdict}");
         Tolerance = verdict.Claim;
         await CheckReadsAsync();
         await users.RunAsync();

@@ -11,11 +11,12 @@ namespace Walrus.Server.Tests.Disks.Simulation;
 internal sealed class DiskInspection
 {
     private readonly ILookup<BlobId, HeldSliver>[] _disks;
-    private readonly (BlobId Id, bool IsCompact)[] _blobs;
+    private readonly (BlobId Id, EncodingType Encoding)[] _blobs;
 
-    private DiskInspection(ILookup<BlobId, HeldSliver>[] disks, (BlobId Id, bool IsCompact)[] blobs) => (_disks, _blobs) = (disks, blobs);
+    private DiskInspection(ILookup<BlobId, HeldSliver>[] disks, (BlobId Id, EncodingType Encoding)[] blobs) =>
+        (_disks, _blobs) = (disks, blobs);
 
-    public static async Task<DiskInspection> RunAsync(IEnumerable<SimulatedDisk> disks, (BlobId Id, bool IsCompact)[] blobs) =>
+    public static async Task<DiskInspection> RunAsync(IEnumerable<SimulatedDisk> disks, (BlobId Id, EncodingType Encoding)[] blobs) =>
         new(await Task.WhenAll(disks.Select(ReadPrimarySliversAsync)), blobs);
 
     /// <summary>
@@ -27,7 +28,7 @@ internal sealed class DiskInspection
         for (int lost = 0; lost < 1 << _disks.Length; lost++)
         {
             ILookup<BlobId, HeldSliver>[] left = [.. _disks.Where((_, disk) => (lost >> disk & 1) == 0)];
-            if (_blobs.Any(blob => CountShards(left.SelectMany(disk => disk[blob.Id])) < layout.CountNeededShards(blob.IsCompact)))
+            if (_blobs.Any(blob => CountShards(left.SelectMany(disk => disk[blob.Id])) < layout.CountNeededShards(blob.Encoding)))
                 tolerance = Math.Min(tolerance, int.PopCount(lost) - 1);
         }
 

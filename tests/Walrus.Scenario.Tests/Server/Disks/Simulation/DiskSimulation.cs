@@ -31,7 +31,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         _story = new Story(seed);
         _story.Tell($"{layout}");
         _site = new SimulatedSite(layout, (accidents.Contains(Accident.Crowding) ? CrowdedBytes : SpaciousBytes) / layout.Disks);
-        _users = new Workload(_site, seed, usesBothEncodings: accidents.Contains(Accident.Convert));
+        _users = new Workload(_site, seed, usesAllEncodings: accidents.Contains(Accident.Convert));
         _auditor = new Auditor(_site, _users, _story);
     }
 
@@ -414,7 +414,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     {
         // Restore any earlier backup now, because the conversion deletes the backup's blobs.
         await RestoreAnyBackupAsync();
-        await _users.SwapEncodingsAsync();
+        await _users.RotateEncodingsAsync();
     }
 
     private async Task CrowdAsync(int percent)

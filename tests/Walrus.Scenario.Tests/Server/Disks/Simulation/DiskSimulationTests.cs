@@ -49,7 +49,7 @@ public sealed class DiskSimulationTests
     [InlineData(5, 4, Accident.Backup, Accident.Unplug, Accident.Full, Accident.Swap)]
     [InlineData(6, 4, Accident.Hang, Accident.OlderCopy, Accident.AllBlank, Accident.Clone)]
     [InlineData(7, 4, Accident.Errors, Accident.Replace, Accident.ReadOnly, Accident.AllOlder)]
-    public Task Failures_during_conversions_lose_no_data_in_either_encoding(int seed, int disks, params Accident[] accidents) =>
+    public Task Failures_during_conversions_lose_no_data_in_any_encoding(int seed, int disks, params Accident[] accidents) =>
         DiskSimulation.RunAsync(
             seed,
             new Layout(Nodes: 4, disks),

@@ -1,3 +1,4 @@
+using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
@@ -13,22 +14,18 @@ internal sealed record Layout(int Nodes, int Disks, int Shards = 10)
     /// <summary>
     /// The number of disks that can fail without stopping uploads or epoch changes. Both require a quorum, as does reading a compact blob.
     /// </summary>
-    public int WriteMargin => FindMargin(isCompact: true);
+    public int WriteMargin => FindMargin(EncodingType.Compact);
 
-    public int CountNeededShards(bool isCompact)
-    {
-        RedStuffParameters parameters = new(Shards);
-        return isCompact ? parameters.SecondarySymbols : parameters.PrimarySymbols;
-    }
+    public int CountNeededShards(EncodingType type) => new RedStuffParameters(Shards).ShardsToRead(type);
 
     /// <summary>
     /// Returns the number of disks that can fail without losing a blob. A node with several disks counts as lost if any of them fails.
     /// </summary>
-    public int FindMargin(bool isCompact)
+    public int FindMargin(EncodingType type)
     {
         int groups = Math.Min(Nodes, Disks);
         int[] lightestFirst = [.. Enumerable.Range(0, groups).Select(group => (Shards + group) / groups)];
-        return Enumerable.Range(1, groups).Count(lost => lightestFirst.SkipLast(lost).Sum() >= CountNeededShards(isCompact));
+        return Enumerable.Range(1, groups).Count(lost => lightestFirst.SkipLast(lost).Sum() >= CountNeededShards(type));
     }
 
     public override string ToString() => $"{Nodes} nodes on {Disks} disks, with {Shards} shards";

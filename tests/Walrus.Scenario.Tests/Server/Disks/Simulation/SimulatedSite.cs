@@ -144,8 +144,8 @@ internal sealed class SimulatedSite : IAsyncDisposable
         Epoch = Services.GetRequiredService<LedgerReplica>().Read(static machine => machine.Epoch.Value);
     }
 
-    public (BlobId Id, bool IsCompact)[] ListCertifiedBlobs() => Services.GetRequiredService<LedgerReplica>().Read(
-        static machine => machine.CertifiedBlobs(after: (BlobId?)null, 100_000).Select(blob => (blob, machine.IsCompact(blob))).ToArray());
+    public (BlobId Id, EncodingType Encoding)[] ListCertifiedBlobs() => Services.GetRequiredService<LedgerReplica>().Read(
+        static machine => machine.CertifiedBlobs(after: (BlobId?)null, 100_000).Select(blob => (blob, machine.EncodingOf(blob))).ToArray());
 
     public async ValueTask DisposeAsync()
     {

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
+using Walrus.S3.Tests;
 using Walrus.Support.Stores;
 
 namespace Walrus.Server.Tests.Disks.Simulation;
@@ -12,9 +13,10 @@ namespace Walrus.Server.Tests.Disks.Simulation;
 /// Simulates the users of a <see cref="SimulatedSite"/>. It stores, reads and deletes objects over HTTP and S3, and records the
 /// acknowledged changes. A request may fail, but it must never return wrong bytes, or "not found" for an acknowledged object.
 /// </summary>
-internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodings = false) : IDisposable
+internal sealed class Workload(SimulatedSite site, int seed, bool usesAllEncodings = false) : IDisposable
 {
-    private const string Blobs = "/v1/blobs", Bucket = "/bucket", SecondBucket = "/bucket-2", Archive = "/archive";
+    private const string Blobs = "/v1/blobs";
+    private const string Bucket = "/bucket", SecondBucket = "/bucket-2", ThirdBucket = "/bucket-3", Archive = "/archive";
 
     // The length of each range request. It equals the size of S3's encryption frames, so a request reads exactly one frame and no bytes of
     // its neighbors.
@@ -30,9 +32,12 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     private Dictionary<string, byte[]>? _backedUp;
     private ulong _capacityWhenFilled;
 
-    private enum Request { StoreBlob, StoreExpiringBlob, PutLargeObject, PutSmallObject, Delete, Read, StoreCompactBlob, PutInSecondBucket }
+    private enum Request
+    {
+        StoreBlob, StoreExpiringBlob, PutLargeObject, PutSmallObject, Delete, Read, StoreCompactBlob, PutInSecondBucket, PutInThirdBucket,
+    }
 
-    public bool UsesBothEncodings => usesBothEncodings;
+    public bool UsesAllEncodings => usesAllEncodings;
 
     public bool HasFilled => _capacityWhenFilled > 0;
 
@@ -45,19 +50,21 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
     public async Task CreateBucketAsync()
     {
         await Connect().CreateBucketAsync(Bucket[1..], isPublic: false, CancellationToken.None);
-        await Connect().CreateBucketAsync(Archive[1..], isPublic: false, CancellationToken.None, usesBothEncodings ? "compact" : "full");
-        if (usesBothEncodings)
-            await Connect().CreateBucketAsync(SecondBucket[1..], isPublic: false, CancellationToken.None, "compact");
+        await Connect().CreateBucketAsync(Archive[1..], isPublic: false, CancellationToken.None, usesAllEncodings ? "compact" : "full");
+        if (!usesAllEncodings)
+            return;
+        await Connect().CreateBucketAsync(SecondBucket[1..], isPublic: false, CancellationToken.None, "compact");
+        await Connect().CreateBucketAsync(ThirdBucket[1..], isPublic: false, CancellationToken.None, "balanced");
     }
 
     /// <summary>
-    /// Starts converting each bucket from the full encoding to the compact encoding or vice versa, without waiting for the result. Skips
-    /// the archive bucket, which is too large to convert.
+    /// Starts converting each bucket to the next encoding, without waiting for the result. Skips the archive bucket, which is too large to
+    /// convert.
     /// </summary>
-    public async Task SwapEncodingsAsync()
+    public async Task RotateEncodingsAsync()
     {
         foreach (S3BucketBody bucket in (await ListBucketsAsync()).Where(static bucket => bucket.Name != Archive[1..]))
-            await Connect().SetEncodingAsync(bucket.Name, bucket.Encoding == "full" ? "compact" : "full", CancellationToken.None);
+            await Connect().SetEncodingAsync(bucket.Name, Encodings.After(bucket.Encoding!), CancellationToken.None);
     }
 
     public async Task WaitForConversionsAsync()
@@ -68,8 +75,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
             async () => (buckets = await ListBucketsAsync()).All(IsConverted),
             () => string.Join<S3BucketBody>('\n', buckets));
 
-        static bool IsConverted(S3BucketBody bucket) =>
-            bucket is { Encoding: "full", Space.CompactBytes: 0 } or { Encoding: "compact", Space.FullBytes: 0 };
+        static bool IsConverted(S3BucketBody bucket) => bucket.Space is { ConvertingBytes: 0 };
     }
 
     /// <summary>Adds large objects to the archive bucket until the given percentage of the network's capacity is used.</summary>
@@ -158,7 +164,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
 
     private Request[] Draw()
     {
-        Request[] requests = [.. Enum.GetValues<Request>().Where(request => usesBothEncodings || request < Request.StoreCompactBlob)];
+        Request[] requests = [.. Enum.GetValues<Request>().Where(request => usesAllEncodings || request < Request.StoreCompactBlob)];
         _random.Shuffle(requests);
         return requests;
     }
@@ -182,6 +188,8 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesBothEncodi
                 return await PutObjectAsync($"{Bucket}/{number}", Bytes.Random(number, 1000), timeout);
             case Request.PutInSecondBucket:
                 return await PutObjectAsync($"{SecondBucket}/{number}", Bytes.Random(number, 100_000), timeout);
+            case Request.PutInThirdBucket:
+                return await PutObjectAsync($"{ThirdBucket}/{number}", Bytes.Random(number, 100_000), timeout);
             case Request.StoreCompactBlob:
                 return await StoreBlobAsync(Bytes.Random(number, 1 + number % 50_000), timeout, "&encoding_type=compact");
             default:

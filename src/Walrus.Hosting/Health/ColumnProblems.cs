@@ -1,5 +1,7 @@
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
@@ -8,9 +10,9 @@ using Walrus.Grains.Outlook;
 namespace Walrus.Hosting.Health;
 
 /// <summary>
-/// Evaluates how node and disk failures affect compact blobs, which tolerate fewer failures than blobs with the full encoding.
+/// Evaluates how node and disk failures affect compact and balanced blobs, which tolerate fewer failures than full blobs.
 /// </summary>
-internal sealed class CompactProblems(
+internal sealed class ColumnProblems(
     HealthRegistry registry, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own, ProcessReporter self,
     NetworkSurvey survey, FallbackForecast forecast)
 {
@@ -20,14 +22,15 @@ internal sealed class CompactProblems(
     /// <summary>Updates the health report and the forecast from the probes of the members in other processes.</summary>
     public async Task EvaluateAsync(ProbeResult[] others)
     {
-        MemberState[] members = replica.Read(StoredEncodings.HasCompactBlobs)
-            ? [.. committees.Current.Members.Select(member => Describe(member, others))]
-            : [];
-        forecast.IsFallingBack = members.Any(static member => !member.AcceptsUploads);
-        registry.Report(AtRisk, members is [] ? null : Explain(await MeasureAsync(members)));
+        EncodingType weakest = replica.Read(StoredEncodings.WeakestEncoding);
+        CommitteeSnapshot committee = committees.Current;
+        MemberState[] members = weakest.HasColumns() ? [.. committee.Members.Select(member => Describe(member, others))] : [];
+        int accepting = committee.Parameters.Shards - members.Sum(static member => member.AcceptsUploads ? 0 : member.Shards);
+        forecast.FallingBack = [.. EncodingSizes.WeakestFirst.Where(type => accepting < committee.Parameters.ShardsToCertify(type))];
+        registry.Report(AtRisk, members is [] ? null : Explain(await MeasureAsync(members, weakest)));
     }
 
-    /// <summary>Returns a message if failures have left compact blobs unable to survive another failure. Otherwise returns null.</summary>
+    /// <summary>Returns a message if failures have left the weakest blobs unable to survive another failure, or else null.</summary>
     internal static string? Explain(Margin margin)
     {
         if (!margin.IsExhausted)
@@ -37,15 +40,16 @@ internal sealed class CompactProblems(
                 .Union(margin.Layout.Rebuilding)];
         string effect = margin.IsBroken ? "Some may be unreadable." : "Stopping another node or disk can make them unreadable.";
         string end = incomplete is [] ? "every disk is in service" : $"these nodes are up and have healed: {string.Join(", ", incomplete)}";
-        return $"Compact blobs need {margin.ToRead} shards, and {margin.Held} hold their data. {effect} Pause any rollout until {end}.";
+        return $"{margin.Weakest.ToTitle()} blobs need {margin.ToRead} shards, and {margin.Held} hold their data. "
+            + $"{effect} Pause any rollout until {end}.";
     }
 
     /// <summary>
-    /// Measures how many more failures compact blobs can survive. Asks other processes about their disks only if redundancy is reduced.
+    /// Measures how many more failures the blobs can survive. Asks other processes about their disks only if redundancy is reduced.
     /// </summary>
-    private async Task<Margin> MeasureAsync(MemberState[] members)
+    private async Task<Margin> MeasureAsync(MemberState[] members, EncodingType weakest)
     {
-        Margin margin = new(members, members.Sum(static member => member.Shards), HasCompactBlobs: true, DiskLayout.Of([self.Report()]));
+        Margin margin = new(members, members.Sum(static member => member.Shards), weakest, DiskLayout.Of([self.Report()]));
         return margin.IsWhole ? margin : margin with { Layout = await survey.ReadLayoutAsync() };
     }
 
