@@ -68,6 +68,11 @@ public sealed class OpenNetworkTests
         Assert.Contains("Run `walrus node adopt-rules", (await live.RunAsync("status")).Out, StringComparison.Ordinal);
         Assert.Contains("KeptShards: 40 of 40 shards", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
         await network.Clock.AdvanceEpochsAsync(2, Cancel);
+        (await AdoptAsync(all)).AssertFails(1, "needs release 1.5 on every member");
+
+        await StateAsync(network, "1.5", 0, 1, 2, 3);
+        Assert.Contains("BalancedBlobs: 40 of 40 shards", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
+        await network.Clock.AdvanceEpochsAsync(2, Cancel);
         Assert.True(network.Ledger.Read(static machine => Features.NewRules.All(machine.IsActive)));
         Assert.Contains("already", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
 
