@@ -95,7 +95,7 @@ public sealed class OpenNetworkTests
         Assert.Equal(EpochStage.Closing, report.Stage);
         Assert.Contains("adopt-rules", network.Ledger.Read(guard.FindObstacle), StringComparison.Ordinal);
 
-        await StateAsync(network, "1.3", 0, 1, 2, 3);
+        await StateAsync(network, "1.5", 0, 1, 2, 3);
         (await live.RunAsync(["node", "adopt-rules", "--keys", live.WriteKeys()])).AssertDone();
         await Until("the epoch has ended", () => network.Ledger.Read(static machine => machine.Epoch.Value == 2));
         Assert.Empty(network.Ledger.Read(static machine => machine.MissingRules()));

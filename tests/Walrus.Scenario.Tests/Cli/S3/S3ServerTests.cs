@@ -131,9 +131,10 @@ public sealed class S3ServerTests : IDisposable
 
     private async Task ManageKeysAsync()
     {
-        string id =
-            (await RunAsync("key create --user zoë --bucket photos --read-only --json")).Json().GetProperty("accessKey").GetString()!;
-        Assert.Matches($"{id} +zoë +reads photos ", (await RunAsync("key list")).Out);
+        CliRun created = await RunAsync("key create --user zoë --bucket notes --read-only --json");
+        Assert.Contains("The bucket 'notes' does not exist yet", created.Error, StringComparison.Ordinal);
+        string id = JsonElement.Parse(created.Out).GetProperty("accessKey").GetString()!;
+        Assert.Matches($"{id} +zoë +reads notes ", (await RunAsync("key list")).Out);
         (await RunAsync($"key delete {id}")).AssertDone();
         (await RunAsync($"key delete {id}")).AssertFails(1, "NoSuchEntity: ", id);
         Assert.False(Assert.Single((await RunAsync("key list --json")).Json().EnumerateArray()).TryGetProperty("secretKey", out _));
