@@ -143,7 +143,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
         retired[1] = 0;
         await PutAsync(
             NodeApi.Metadata(blob.Id), retired, 400, Invalid, "UNSUPPORTED_ENCODING_TYPE",
-            "encoding type 0 is not supported: the network uses RS2 (1) and compact (64)");
+            "encoding type 0 is not supported: the network uses RS2 (1), compact (64) and balanced (65)");
     }
 
     private async Task InvalidContentTypeAsync()

@@ -38,7 +38,7 @@ public sealed class SpaceStatusTests
         Assert.Equal(1, (double)s3.DiskBytes! / (ulong)status.OnDisk!.Bytes, tolerance: 0.1);
         Assert.Matches(
             @"\nstored +1\.4\d MiB .*\non disk +[\d.]+ MiB on 4 nodes\n"
-            + @"room +about [\d.]+ MiB in full blobs, or [\d.]+ MiB in compact ones\n",
+            + @"room +about [\d.]+ MiB in full blobs, or [\d.]+ MiB in balanced ones, or [\d.]+ MiB in compact ones\n",
             await network.Gateway.PrintStatusAsync());
         Assert.Matches(
             @"(?s)\nobjects +1 \(1\.4\d* MiB\)\n.*\non disk +about 5\.6\d* MiB\n.*\nroom for about +[\d.]+ MiB in full buckets",
