@@ -41,7 +41,7 @@ public sealed class ServeTests : IAsyncLifetime
     {
         HostService first = await ServeAsync(["/mnt/disk{1...4}", "--self-signed", "server", .. Ports]);
         Assert.True(first.HasPrinted($"https://server:{S3Port}") && first.HasPrinted($"https://server:{DashboardPort}/sign-in#"));
-        Assert.True(first.HasPrinted("for compact objects") && first.HasPrinted("4, of which 1 may fail"), string.Join('\n', first.Log));
+        Assert.True(first.HasPrinted("for balanced objects") && first.HasPrinted("4, of which 2 may fail"), string.Join('\n', first.Log));
         string curl = await CreateApplicationAsync($"--cacert {_client.Folder}/authority.pem");
         await _server.RunAsync($"cp {Data}/tls/authority.pem {_client.Folder}");
         await _client.RunAsync($"{curl} -X PUT -d '{Content}' https://server:{S3Port}/photos/picture");
