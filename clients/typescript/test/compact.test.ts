@@ -139,6 +139,6 @@ test('an earlier gateway and an unknown encoding are refused before anything is 
   const walrus = new MemoryGateway().client();
   await failure(walrus.store('a', { encoding: 'compact' }), 'Refused', /release 1.4/);
   await failure(walrus.collections.publish({ a: 'a' }, { encoding: 'compact' }), 'Refused', /release 1.4/);
-  await assert.rejects(walrus.store('a', { encoding: 'Compact' as never }), /'full' or 'compact'/);
-  await assert.rejects(walrus.collections.publish({ a: 'a' }, { encoding: 'RS2' as never }), /'full' or 'compact'/);
+  await assert.rejects(walrus.store('a', { encoding: 'Compact' as never }), /'full', 'balanced' or 'compact'/);
+  await assert.rejects(walrus.collections.publish({ a: 'a' }, { encoding: 'RS2' as never }), /'full', 'balanced' or 'compact'/);
 });

@@ -31,8 +31,9 @@ export function compactTests(server: TestServer): void {
     assert.deepEqual(await encodingsOf(server, [blobId]), ['Balanced']);
     assertBytes(await walrus.read(blobId, { offset: 30_000, length: 20_000 }), bytes.subarray(30_000, 50_000));
 
-    const { collectionId: previous } = await walrus.collections.publish({ a: bytes }, { encoding: 'balanced' });
-    const same = await walrus.collections.publish({ a: bytes }, { previous });
+    const journal = new Map<string, string>();
+    const { collectionId: previous } = await walrus.collections.publish({ a: bytes }, { encoding: 'balanced', journal });
+    const same = await walrus.collections.publish({ a: bytes }, { previous, journal });
     assert.deepEqual([same.collectionId, same.encoding, same.sentBytes], [previous, 'balanced', 0]);
   });
 
