@@ -63,9 +63,10 @@ public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposab
         _root.Dispose();
     }
 
-    private static Task<NetworkStatusBody> WaitUntilProtectedAsync(ServerProcessHandle server) => server.Gateway.WaitForAsync(
-        "the nodes are whole and four copies are current",
-        static status => status.IsSettled() && status.Processes[0].Recovery is { State: RecoveryBody.Ready, Copies: 4 });
+    private Task<NetworkStatusBody> WaitUntilProtectedAsync(ServerProcessHandle server) => server.Gateway.WaitForAsync(
+        "the nodes are whole and more than half of the disks have a current copy",
+        status => status.IsSettled() && status.Processes[0].Recovery is { State: RecoveryBody.Ready } recovery
+            && recovery.Copies == Math.Max(4, _disks.Count / 2 + 1));
 
     private async Task KillUnderLoadAsync(S3Users users)
     {
