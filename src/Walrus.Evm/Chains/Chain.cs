@@ -42,7 +42,9 @@ internal sealed class Chain(Uri url, TimeSpan timeout) : IDisposable
         if (pending is not null && pending.Time + FreshSeconds >= now)
             return pending;
 
+        // Read the pending block again after the latest one, because the first may have been mined in between.
         ChainBlock latest = await GetBlockAsync(Latest, cancellationToken);
+        pending = pending is null ? null : await FindPendingBlockAsync(cancellationToken);
         if (pending is not null && (pending.Number > latest.Number || pending.Time > latest.Time))
             return pending;
         return latest with { Time = Math.Max(latest.Time, now) };

@@ -95,6 +95,18 @@ public sealed class SenderTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_chain_whose_clock_is_behind_keeps_its_own_time_if_a_block_is_mined_while_it_is_read()
+    {
+        DateTimeOffset chainTime = DateTimeOffset.UtcNow.AddDays(-1);
+        await Anvil.MoveToAsync(chainTime);
+        Proxy.After = _ => Anvil.CallAsync("evm_mine");
+
+        ChainBlock next = await Chain.GetNextBlockAsync(default);
+
+        Assert.InRange(DateTimeOffset.FromUnixTimeSeconds((long)next.Time), chainTime.AddSeconds(-1), chainTime.AddHours(1));
+    }
+
+    [Fact]
     public async Task An_order_that_is_too_large_for_geth_is_not_sent()
     {
         Order terms = new(Payee, Payee, default, 1, default, 1, 1, 1);
