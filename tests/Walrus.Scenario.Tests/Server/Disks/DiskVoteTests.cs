@@ -36,9 +36,13 @@ public sealed class DiskVoteTests
         await server.RestartAsync(disks);
         await server.WaitUntilHealthyAsync();
 
-        // The server can still write, but it cannot measure the free space.
-        Array.ForEach(disks, static disk => disk.Hang(DiskCalls.Listing));
+        (Disk Disk, DiskSpace Space)[] measured =
+            [.. server.Services.GetRequiredService<ProcessDisks>().All.Select(static disk => (disk, disk.Space))];
         await server.StoreAsync(count: 7, length: 1_500_000);
+
+        // Go back to the measurements from before the uploads. A measurement that hangs during the uploads would make them wait.
+        Array.ForEach(disks, static disk => disk.Hang(DiskCalls.Listing));
+        Array.ForEach(measured, static before => before.Disk.Space = before.Space);
         Assert.All(await VoteAsync(server), static vote => Assert.InRange(vote / FreeBytes, 0.88, 0.91));
 
         Array.ForEach(disks, static disk => disk.Resume());
