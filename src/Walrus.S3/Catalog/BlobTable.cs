@@ -160,7 +160,7 @@ internal static class BlobTable
     /// <summary>Finds the buckets that may have a task due, including deleted buckets whose blobs are still used by copies.</summary>
     public static Task<List<long>> FindBusyBucketsAsync(this SqlSession db, TimeSpan settling, TimeSpan grace) => db.QueryAsync(
         $"""
-        SELECT bucket FROM extent WHERE blob IS NULL AND created <= $1
+        SELECT bucket FROM waiting_usage w WHERE (SELECT min(created) FROM extent WHERE blob IS NULL AND bucket = w.bucket) <= $1
         UNION SELECT bucket FROM blob WHERE {IsMostlyDead} AND touched <= $1
         UNION SELECT bucket FROM blob WHERE {IsDead} AND touched <= $2
         UNION SELECT bucket FROM blob WHERE {IsPurging} AND purge_at <= $3

@@ -29,7 +29,7 @@ internal sealed class CatalogDatabase(
     private volatile bool _isUpgraded;
     private long _failures, _lastSnapshot;
 
-    private sealed record PendingWrite(Func<SqlSession, Task> RunAsync, CancellationToken Client)
+    private sealed record PendingWrite(Func<SqlSession, Task> RunAsync, bool IsLarge, CancellationToken Client)
     {
         public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -93,9 +93,42 @@ internal sealed class CatalogDatabase(
         cancellationToken);
 
     /// <summary>Runs a write atomically, rolling it back if it throws. The write must not wait for anything except the database.</summary>
-    public async Task WriteAsync(Func<SqlSession, Task> write, CancellationToken cancellationToken)
+    public Task WriteAsync(Func<SqlSession, Task> write, CancellationToken cancellationToken) =>
+        RunAsync(new PendingWrite(write, IsLarge: false, cancellationToken));
+
+    /// <summary>
+    /// Runs a write with hundreds of statements. It begins a transaction, where it needs no savepoint. Inside a savepoint, SQLite would
+    /// take time for each statement in proportion to the pages that have changed before it.
+    /// </summary>
+    public Task WriteManyAsync(Func<SqlSession, Task> write, CancellationToken cancellationToken) =>
+        RunAsync(new PendingWrite(write, IsLarge: true, cancellationToken));
+
+    /// <summary>Recounts the blobs if any process has restored the catalog since they were counted.</summary>
+    public async Task RefreshUsageAsync()
     {
-        PendingWrite pending = new(write, cancellationToken);
+        if (await QueryAsync(db => db.IsUsageStaleAsync(engine)))
+            await WriteAsync(db => db.RecountIfStaleAsync(engine), CancellationToken.None);
+    }
+
+    private static IEnumerable<List<PendingWrite>> SplitIntoCommits(PendingWrite[] writes)
+    {
+        List<PendingWrite> batch = [];
+        foreach (PendingWrite write in writes)
+        {
+            if (batch.Count == MaxWritesPerCommit || (write.IsLarge && batch.Count > 0))
+            {
+                yield return batch;
+                batch = [];
+            }
+
+            batch.Add(write);
+        }
+
+        yield return batch;
+    }
+
+    private async Task RunAsync(PendingWrite pending)
+    {
         try
         {
             await _silence.RequireAnswerAsync();
@@ -107,13 +140,6 @@ internal sealed class CatalogDatabase(
             pending.Done.TrySetCanceled(CancellationToken.None);
             throw RecordFailure(Unreadable, exception);
         }
-    }
-
-    /// <summary>Recounts the blobs if any process has restored the catalog since they were counted.</summary>
-    public async Task RefreshUsageAsync()
-    {
-        if (await QueryAsync(db => db.IsUsageStaleAsync(engine)))
-            await WriteAsync(db => db.RecountIfStaleAsync(engine), CancellationToken.None);
     }
 
     private async Task<T> ReadAsync<T>(SessionKind kind, Func<SqlSession, Task<T>> read)
@@ -168,7 +194,7 @@ internal sealed class CatalogDatabase(
         {
             try
             {
-                foreach (PendingWrite[] batch in writes.Chunk(MaxWritesPerCommit))
+                foreach (List<PendingWrite> batch in SplitIntoCommits(writes))
                     await CommitAsync(batch);
             }
             catch (Exception exception)
@@ -183,7 +209,7 @@ internal sealed class CatalogDatabase(
         }
     }
 
-    private async Task CommitAsync(PendingWrite[] batch)
+    private async Task CommitAsync(List<PendingWrite> batch)
     {
         await OpenAsync();
         await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
@@ -194,8 +220,8 @@ internal sealed class CatalogDatabase(
         EventBatch events = db.Events = new EventBatch(clock.Underlying.GetUtcNow(), clock.Calendar.GetUtcNow(), setup.Settings);
         if (_isUpgraded)
             events.Prefetch(db);
-        foreach (PendingWrite write in batch)
-            await ApplyOrRollBackAsync(db, write);
+        foreach ((int index, PendingWrite write) in batch.Index())
+            await ApplyOrRollBackAsync(db, write, needsSavepoint: index > 0 || engine.IsRemote);
 
         if (identity is null)
             await db.FlushAsync();
@@ -209,26 +235,30 @@ internal sealed class CatalogDatabase(
         health.Report(Unwritable, null);
 
         // Rejected writes also wait for the commit, because the rejection may depend on an earlier write in the batch.
-        Array.ForEach(batch, static write => write.Done.TrySetFromTask(write.Outcome));
+        batch.ForEach(static write => write.Done.TrySetFromTask(write.Outcome));
         foreach (string target in events.Targets)
             EventsQueued?.Invoke(target);
     }
 
-    private static async Task ApplyOrRollBackAsync(SqlSession db, PendingWrite write)
+    private static async Task ApplyOrRollBackAsync(SqlSession db, PendingWrite write, bool needsSavepoint)
     {
         int earlierEvents = db.Events.Count;
-        db.Execute("SAVEPOINT one");
+        if (needsSavepoint)
+            db.Execute("SAVEPOINT one");
         try
         {
             await (write.Outcome = ApplyAsync(db, write));
         }
         catch (Exception ex) when (ex is not DbException)
         {
-            db.Execute("ROLLBACK TO one");
+            db.Execute(needsSavepoint ? "ROLLBACK TO one" : "ROLLBACK");
+            if (!needsSavepoint)
+                db.Execute("BEGIN IMMEDIATE");
             db.Events.Truncate(earlierEvents);
         }
 
-        db.Execute("RELEASE one");
+        if (needsSavepoint)
+            db.Execute("RELEASE one");
     }
 
     /// <summary>

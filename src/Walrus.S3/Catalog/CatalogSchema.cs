@@ -154,7 +154,7 @@ internal static class CatalogSchema
         {
             db.AllowLongStatements();
             await db.RunScriptAsync($"{BlobTable.CreateSweepIndexes}; {ProgressTable.Create}; {HoldTable.Create(engine)}");
-            foreach (CounterTable counter in CounterTable.All)
+            foreach (CounterTable counter in CounterTable.OfObjects)
                 await db.RunScriptAsync(counter.Create(engine));
             db.Execute("UPDATE usage_stamp SET stamp = NULL");
         }
@@ -175,6 +175,8 @@ internal static class CatalogSchema
 
         if (await db.NumberAsync(engine.CountTables, ReplacedBlobs.Table) == 0)
             await db.RunScriptAsync(ReplacedBlobs.Create(engine));
+        if (await db.NumberAsync(engine.CountTables, CounterTable.Waiting.Name) == 0)
+            await db.RunScriptAsync($"{CounterTable.Waiting.Create(engine)}; {UsageTable.AddWaitingStamp}");
         await db.RecountIfStaleAsync(engine);
     }
 

@@ -6,7 +6,8 @@ namespace Walrus.S3.Catalog;
 /// </summary>
 internal sealed record CounterTable(string Name, string Source, string Key, string Sum)
 {
-    public static readonly IReadOnlyList<CounterTable> All =
+    /// <summary>The counters that release 1.2 added.</summary>
+    public static readonly IReadOnlyList<CounterTable> OfObjects =
     [
         new("object_usage", "object", "bucket", "size"),
         new("version_usage", "object_version", "bucket", "size"),
@@ -15,6 +16,14 @@ internal sealed record CounterTable(string Name, string Source, string Key, stri
             Counts = static row => $"{row}.live = 0 AND {row}.state = 0 AND {row}.released = 0 AND {row}.size > 0",
         },
     ];
+
+    /// <summary>Counts each bucket's files that wait to be packed. Release 1.5 added it.</summary>
+    public static readonly CounterTable Waiting = new("waiting_usage", "extent", "bucket", "length")
+    {
+        Counts = static row => $"{row}.blob IS NULL",
+    };
+
+    public static readonly IReadOnlyList<CounterTable> All = [.. OfObjects, Waiting];
 
     public string Recount => $"""
         DELETE FROM {Name};

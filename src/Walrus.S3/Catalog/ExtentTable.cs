@@ -62,20 +62,33 @@ internal static class ExtentTable
     /// </summary>
     private static async Task MoveExtentAsync(this SqlSession db, long bucket, Extent extent, Placement placement)
     {
-        const string Find = $"SELECT e.blob FROM extent e {JoinBlob} WHERE e.id = $1";
+        const string Find = $"SELECT e.blob, e.bucket, e.refs, e.length, e.created, e.sealed_key FROM extent e {JoinBlob} WHERE e.id = $1";
         string movable = placement.LockedEpoch is null
             ? $"{Find} AND l.locked_epoch IS NULL AND (e.blob IS NULL OR l.object_id = $2) AND e.bucket = $3"
             : $"{Find} AND (l.locked_epoch IS NULL OR l.object_id = $2)";
         object seen = extent.Location is { } before ? before.Object : Array.Empty<byte>();
-        if (await db.QueryAsync(movable, static row => row[0] as long?, extent.Id, seen, bucket) is not [var old])
+        if (await db.FindAsync(movable, ReadValues, extent.Id, seen, bucket) is not [var oldBlob, .. var unchanged])
             return;
 
         BlobLocation place = placement.Location;
-        db.Execute(
-            "UPDATE extent SET data = NULL, blob = $2, first_column = $3, end_column = $4 WHERE id = $1",
-            extent.Id, await db.ClaimBlobAsync(bucket, placement, extent.Length), place.Start, place.Columns?.End);
-        if (old is { } blob)
+        object?[] moved = [extent.Id, await db.ClaimBlobAsync(bucket, placement, extent.Length), place.Start, place.Columns?.End];
+        if (oldBlob is long blob)
+        {
+            db.Execute("UPDATE extent SET data = NULL, blob = $2, first_column = $3, end_column = $4 WHERE id = $1", moved);
             db.ReleaseBlob(blob, extent.Length);
+            return;
+        }
+
+        // SQLite merges sparse pages only after a deletion, so an update would leave the space of the data unused.
+        db.Execute("DELETE FROM extent WHERE id = $1", extent.Id);
+        db.Execute(
+            """
+            INSERT INTO extent (id, blob, first_column, end_column, bucket, refs, length, created, sealed_key)
+            VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)
+            """,
+            [.. moved, .. unchanged]);
+
+        static object[] ReadValues(DbDataReader row) => [.. Enumerable.Range(0, row.FieldCount).Select(row.GetValue)];
     }
 
     public static Task<List<Extent>> FindExtentsAsync(this SqlSession db, IEnumerable<long> ids) =>

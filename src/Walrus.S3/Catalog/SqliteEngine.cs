@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 using Walrus.Core.Files;
@@ -12,7 +13,7 @@ namespace Walrus.S3.Catalog;
 /// <summary>
 /// The catalog of a single process, stored in one file. This class pools the connections, because each caches its statements.
 /// </summary>
-internal sealed class SqliteEngine(string folder) : ISqlEngine
+internal sealed partial class SqliteEngine(string folder) : ISqlEngine
 {
     // auto_vacuum returns the space of small files to the file system once they are packed.
     private const string FileSettings = "PRAGMA auto_vacuum = FULL; PRAGMA journal_mode = WAL;";
@@ -92,6 +93,12 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
     }
 
     private static string ToJson(long[] ids) => $"[{string.Join(',', ids)}]";
+
+    /// <summary>SQLite compiles a statement again for each value of a parameter that is a whole limit, but not for an expression.</summary>
+    private static string HideLimits(string sql) => LimitParameter().Replace(sql, "$0 + 0");
+
+    [GeneratedRegex(@"LIMIT \$\d+")]
+    private static partial Regex LimitParameter();
 
     /// <summary>Without these parameters, even a reader would create a write-ahead log, or rebuild the index of an existing one.</summary>
     private string FindReadOnlyUri()
@@ -189,7 +196,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
             if (values.Length > 0)
             {
                 if (!_changes.TryGetValue(sql, out Change? change))
-                    _changes[sql] = change = new Change(connection.Handle!, sql, values.Length);
+                    _changes[sql] = change = new Change(connection.Handle!, HideLimits(sql), values.Length);
                 change.Run(values);
                 return;
             }
@@ -206,7 +213,7 @@ internal sealed class SqliteEngine(string folder) : ISqlEngine
         {
             if (!_commands.TryGetValue(sql, out SqliteCommand? command))
             {
-                _commands[sql] = command = new SqliteCommand(sql, connection);
+                _commands[sql] = command = new SqliteCommand(HideLimits(sql), connection);
                 command.Parameters.AddRange(values.Select(static (_, index) => new SqliteParameter { ParameterName = $"${index + 1}" }));
             }
 

@@ -17,6 +17,9 @@ internal sealed record BucketUsage(long Blobs = 0, long Units = 0, long LostBlob
 /// </summary>
 internal static class UsageTable
 {
+    /// <summary>An older release would renew the first stamp without recounting the waiting files, so they get their own.</summary>
+    public const string AddWaitingStamp = "ALTER TABLE usage_stamp ADD COLUMN waiting_stamp bigint";
+
     private const string AddNew = """
         INSERT INTO blob_usage (bucket, state, blobs, units) SELECT NEW.bucket, NEW.state, 1, NEW.units WHERE NEW.live > 0
         ON CONFLICT (bucket, state) DO UPDATE SET blobs = blob_usage.blobs + 1, units = blob_usage.units + NEW.units;
@@ -41,7 +44,7 @@ internal static class UsageTable
         """;
 
     public static async Task<bool> IsUsageStaleAsync(this SqlSession db, ISqlEngine engine) =>
-        await db.NumberAsync($"SELECT count(*) FROM usage_stamp WHERE stamp = {engine.LoadStamp}") == 0;
+        await db.NumberAsync($"SELECT count(*) FROM usage_stamp WHERE stamp = {engine.LoadStamp} AND waiting_stamp = stamp") == 0;
 
     /// <summary>Recounts all blobs and objects if rows were loaded since the last count. The session must hold the write lock.</summary>
     public static async Task RecountIfStaleAsync(this SqlSession db, ISqlEngine engine)
@@ -58,7 +61,7 @@ internal static class UsageTable
             $"""
             DELETE FROM blob_usage;
             INSERT INTO blob_usage SELECT bucket, state, count(*), sum(units) FROM blob WHERE live > 0 GROUP BY bucket, state;
-            UPDATE usage_stamp SET stamp = {engine.LoadStamp}
+            UPDATE usage_stamp SET stamp = {engine.LoadStamp}, waiting_stamp = {engine.LoadStamp}
             """);
     }
 
@@ -72,9 +75,10 @@ internal static class UsageTable
 
     public static Task<long> CountLiveBlobsAsync(this SqlSession db) => db.NumberAsync("SELECT sum(blobs) FROM blob_usage");
 
-    /// <summary>
-    /// Returns the usage of each bucket by its id. It reads the counters, and scans only the files that are waiting to be packed.
-    /// </summary>
+    public static Task<List<long>> FindBucketsWithWaitingAsync(this SqlSession db, long minBytes) =>
+        db.QueryAsync("SELECT bucket FROM waiting_usage WHERE total >= $1", static row => row.GetInt64(0), minBytes);
+
+    /// <summary>Returns the usage of each bucket by its id. It reads only counters.</summary>
     public static async Task<Dictionary<long, BucketUsage>> MeasureUsageAsync(this SqlSession db)
     {
         List<(long Bucket, BucketUsage Usage)> rows = await db.QueryAsync(
@@ -82,7 +86,7 @@ internal static class UsageTable
             SELECT bucket, blobs, units, 0 AS lost, 0 AS pending_files, 0 AS pending_bytes FROM blob_usage WHERE state = $1
             UNION ALL SELECT bucket, 0, 0, blobs, 0, 0 FROM blob_usage WHERE state = $2 AND bucket <> $3
             UNION ALL SELECT $3, items, total, 0, 0, 0 FROM {HoldTable.Retained}
-            UNION ALL SELECT bucket, 0, 0, 0, count(*), sum(length) FROM extent WHERE blob IS NULL GROUP BY bucket
+            UNION ALL SELECT bucket, 0, 0, 0, items, total FROM waiting_usage
             """,
             static row => (row.GetInt64("bucket"), ReadUsage(row)), (int)BlobState.Kept, (int)BlobState.Gone, BlobTable.NoBucket);
         return rows.GroupBy(static row => row.Bucket, static row => row.Usage).ToDictionary(static bucket => bucket.Key, BucketUsage.Sum);

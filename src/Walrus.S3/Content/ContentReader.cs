@@ -63,27 +63,39 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
     /// <summary>Reads whole extents without decrypting them. An entry is null if the extent's blob is unavailable.</summary>
     public async Task<byte[]?[]> TryReadStoredAsync(IReadOnlyList<Extent> extents, CancellationToken cancellationToken)
     {
-        byte[]?[] results = new byte[extents.Count][];
+        ConcurrentDictionary<long, byte[]> results = [];
         ConcurrentDictionary<BlobId, Exception> unreadable = [];
         ParallelOptions parallel = new() { MaxDegreeOfParallelism = 8, CancellationToken = cancellationToken };
-        await Parallel.ForAsync(0, extents.Count, parallel, async (index, stop) =>
+        IEnumerable<ExtentRun> runs = extents.GroupBy(static extent => extent.Location?.Object).SelectMany(ExtentRun.Split);
+        await Parallel.ForEachAsync(runs, parallel, async (run, stop) =>
         {
-            Extent extent = extents[index];
-            if (extent.Location is { } known && unreadable.ContainsKey(known.Blob))
-                return;
+            // If a whole run cannot be read, its files may have moved, and only a read of one file follows that.
+            byte[]? all = run.Extents.Count > 1 ? await TryReadAsync(run.Whole, stop) : null;
+            foreach (Extent extent in run.Extents)
+            {
+                if ((all?.AsSpan((int)run.OffsetOf(extent), (int)extent.Length).ToArray() ?? await TryReadAsync(extent, stop)) is { } bytes)
+                    results[extent.Id] = bytes;
+            }
+        });
+        return [.. extents.Select(extent => results.GetValueOrDefault(extent.Id))];
 
+        async Task<byte[]?> TryReadAsync(Extent extent, CancellationToken stop)
+        {
+            if (extent.Location is { } known && unreadable.ContainsKey(known.Blob))
+                return null;
             try
             {
                 using MemoryStream bytes = new(new byte[extent.Length], 0, (int)extent.Length, writable: true, publiclyVisible: true);
                 await CopyStoredAsync(extent, new ByteRange(0, extent.Length), part => bytes.WriteAsync(part, stop), stop);
-                results[index] = bytes.GetBuffer();
+                return bytes.GetBuffer();
             }
             catch (Exception ex) when (IsUnreadable(ex))
             {
-                unreadable[extent.Location?.Blob ?? default] = ex;
+                if (extent.Id != 0)
+                    unreadable[extent.Location?.Blob ?? default] = ex;
+                return null;
             }
-        });
-        return results;
+        }
     }
 
     /// <summary>Copies stored bytes without decrypting them.</summary>

@@ -65,7 +65,7 @@ internal sealed partial class NameRecovery(
         rows.Position = 0;
         await catalog.TryUpgradeAsync(cancellationToken);
         if (rows.Length > 0)
-            await catalog.WriteAsync(db => LoadAsync(db, rows), CancellationToken.None);
+            await catalog.WriteManyAsync(db => LoadAsync(db, rows), CancellationToken.None);
         _names.Delete();
     }
 

@@ -36,7 +36,7 @@ internal sealed class FallbackUnpacker(
         if (bytes.Contains(null))
             throw S3Exception.ServiceUnavailable("The network is full, and a blob could not be read to make room.");
 
-        await catalog.WriteAsync(db => db.TakeBackAsync(blob, files.Zip(bytes)), cancellationToken);
+        await catalog.WriteManyAsync(db => db.TakeBackAsync(blob, files.Zip(bytes)), cancellationToken);
         await deleter.DeleteReleasedAsync(cancellationToken);
         await budget.MeasureAsync();
         return files.Length;

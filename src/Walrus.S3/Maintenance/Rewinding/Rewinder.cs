@@ -56,18 +56,19 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
             rewind = new S3RewindBody(rewind.BucketId, rewind.Prefix, rewind.To, rewind.Began, rewind.LastId, rewind.HasUndo, rewind.Lock);
         }
 
-        return await catalog.WriteAsync(
+        S3RewindBody next = rewind;
+        await catalog.WriteManyAsync(
             async db =>
             {
                 Bucket bucket = await GetBucketAsync(db, name, rewind);
 
                 // The new versions must be later than the time that undoes them, even if the clock has not moved since.
                 DateTimeOffset time = new[] { Now, rewind.Began.AddMilliseconds(1) }.Max();
-                S3RewindBody next = await StepAsync(db, bucket, rewind, change => change.ApplyAsync(db, time, origin));
+                next = await StepAsync(db, bucket, rewind, change => change.ApplyAsync(db, time, origin));
                 await UpdateLeaseAsync(db, await db.RequireBucketAsync(bucket), next);
-                return next;
             },
             cancellationToken);
+        return next;
     }
 
     private static async Task<S3RewindBody> StepAsync(SqlSession db, Bucket bucket, S3RewindBody rewind, Func<KeyChange, Task> apply)

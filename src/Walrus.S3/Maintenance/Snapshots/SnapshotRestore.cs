@@ -68,7 +68,7 @@ internal sealed class SnapshotRestore(
             ? await reader.DownloadNewestReadableAsync(file, cancellationToken)
             : await reader.DownloadAsync(newest, file, cancellationToken);
         file.Position = 0;
-        await catalog.WriteAsync(
+        await catalog.WriteManyAsync(
             async db =>
             {
                 RequireOutdated(await SnapshotState.ReadAsync(db), newest);

@@ -37,7 +37,7 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock cloc
         if (results.Contains(null))
         {
             emergencySpace?.ReleaseForDeletion();
-            await catalog.WriteAsync(DeleteAllAsync, request.Aborted);
+            await catalog.WriteManyAsync(DeleteAllAsync, request.Aborted);
         }
 
         await request.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result!.Name.LocalName == "Error"));

@@ -63,6 +63,39 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
+    public async Task Waiting_files_are_counted_without_a_scan_also_after_an_older_release_has_restored_them(Database database)
+    {
+        using ISqlEngine engine = await CreateAsync(database, blobs: 100);
+        Cost none = await MeasureAsync(engine, static (db, _) => FindWaitingAsync(db));
+        await WriteAsync(engine, async db =>
+        {
+            string resume = await db.SuspendTriggersAsync();
+            await db.RunScriptAsync($"""
+                WITH RECURSIVE numbers (n) AS (SELECT 1001 UNION ALL SELECT n + 1 FROM numbers WHERE n < 6000)
+                INSERT INTO extent (id, bucket, refs, length, created) SELECT n, 1, 1, 10, n FROM numbers;
+                {resume}; UPDATE usage_stamp SET stamp = {engine.LoadStamp}, waiting_stamp = waiting_stamp - 1
+                """);
+        });
+
+        await WriteAsync(engine, db => db.RecountIfStaleAsync(engine));
+        await WriteAsync(engine, static db => db.RunScriptAsync(
+            "UPDATE extent SET blob = 1 WHERE id > 5900; DELETE FROM extent WHERE id > 5800; ANALYZE extent"));
+
+        await WriteAsync(engine, static async db =>
+        {
+            BucketUsage usage = (await db.MeasureUsageAsync())[1];
+            Assert.Equal((4800, 48_000), (usage.PendingFiles, usage.PendingBytes));
+        });
+        Assert.InRange((await MeasureAsync(engine, static (db, _) => FindWaitingAsync(db))).Work, 0, 2 * none.Work + 500);
+
+        static async Task FindWaitingAsync(SqlSession db)
+        {
+            await db.MeasureUsageAsync();
+            await db.FindBusyBucketsAsync(TimeSpan.Zero, TimeSpan.Zero);
+        }
+    }
+
+    [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
     public async Task Paging_returns_every_due_blob_in_order_even_if_none_is_renewed(Database database)
     {
         using ISqlEngine engine = await CreateAsync(database, blobs: 100);
