@@ -20,6 +20,9 @@ internal readonly record struct ServerCost(TimeSpan Wall, TimeSpan Cpu)
 /// </summary>
 internal sealed class ServerUnderTest : IAsyncDisposable
 {
+    /// <summary>Among the further arguments, this makes the server run as <c>walrus serve</c>. The program must be the command.</summary>
+    public const string Serve = "serve";
+
     // The timeout is long, because the first start of an aged network imports millions of blobs.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
 
@@ -34,8 +37,10 @@ internal sealed class ServerUnderTest : IAsyncDisposable
         [
             program, "--data", folder,
             "--nodes", Text(nodes), "--shards", Text(shards), "--gateway-port", Text(port), "--node-base-port", Text(port + 1),
-            "--dashboard-port", Text(port + 1 + nodes), .. more,
+            "--dashboard-port", Text(port + 1 + nodes), .. more.Except([Serve]),
         ];
+        if (more.Contains(Serve))
+            arguments = [program, Serve, .. arguments[1..], "--bind", "127.0.0.1"];
         // A build without the S3 interface rejects the --s3-port option.
         if (File.Exists(Path.Combine(Path.GetDirectoryName(program)!, "Walrus.S3.dll")))
             arguments = [.. arguments, "--s3-port", Text(port + 2 + nodes)];
@@ -142,6 +147,12 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     public long SegmentBytes() => Directory.EnumerateDirectories(Path.Combine(Folder, "slivers"))
         .SelectMany(static node => new DirectoryInfo(node).EnumerateFiles())
         .Sum(static file => file.Length);
+
+    /// <summary>Returns the bytes that the server has sent to all disks, including that of its data folder. This needs Linux.</summary>
+    public long WrittenBytes() => File.ReadLines($"/proc/{_process.Id}/io")
+        .Select(static line => line.Split(':'))
+        .Where(static pair => pair[0] == "write_bytes")
+        .Sum(static pair => long.Parse(pair[1], CultureInfo.InvariantCulture));
 
     /// <summary>Stops or starts a storage node.</summary>
     public async Task SwitchAsync(int node, string verb)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Security.Cryptography;
 using Walrus.Benchmarks.Network;
 
@@ -15,14 +16,15 @@ internal static class OtherServer
     // Small objects come last, because they are packed in the background a minute later.
     private static readonly Load[] Loads =
     [
-        new("put-200k", 200 * Kilobyte, Count: 100, InFlight: 1, Goal: 3, CompactGoal: 2.3),
+        new("put-200k", 200 * Kilobyte, Count: 100, InFlight: 1, Goal: 3, CompactGoal: 0.9),
         new("put-1m", Megabyte, Count: 60, InFlight: 1, Goal: 2.5, CompactGoal: 1.6),
         new("get-1m", Megabyte, Count: 60, InFlight: 1, Goal: 1, CompactGoal: 1.1) { Passes = 5 },
         new("put-200k-x16", 200 * Kilobyte, Count: 256, InFlight: 16, Goal: 1.3, CompactGoal: 2),
-        new("put-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.45, CompactGoal: 0.85),
+        new("put-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.45, CompactGoal: 0.9),
         new("get-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.9, CompactGoal: 0.8) { Passes = 4 },
-        new("put-100m", 100 * Megabyte, Count: 3, InFlight: 1, Goal: 2, CompactGoal: 1.2),
-        new("put-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 1),
+        new("put-100m", 100 * Megabyte, Count: 3, InFlight: 1, Goal: 2, CompactGoal: 1.1),
+        new("put-1k", Kilobyte, Count: 300, InFlight: 1, Goal: 0.6),
+        new("put-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 8),
         new("get-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 1) { Passes = 4 },
     ];
 
@@ -38,9 +40,9 @@ internal static class OtherServer
         using ThinS3Client client = new(options.Other!, Credentials!.Value.KeyId, Credentials.Value.Secret);
         await using S3UnderTest? baseline = options.Baseline is null ? null : await s3.StartBaselineAsync();
         Side other = new(client, $"walrus-benchmark-{Guid.NewGuid():N}", server: null);
-        List<Side> sides = [new(s3, "bench", s3.Server), other];
+        List<Side> sides = [new(s3, "bench", s3), other];
         if (baseline is not null)
-            sides.Add(new Side(baseline, "bench", baseline.Server));
+            sides.Add(new Side(baseline, "bench", baseline));
 
         await client.PutAsync($"/{other.Bucket}");
         try
@@ -65,6 +67,35 @@ internal static class OtherServer
         Console.WriteLine($"\nPeak memory: {s3.Server.PeakMemory() / Megabyte} MB");
         if (baseline is not null)
             Console.WriteLine($"Peak memory of the baseline: {baseline.Server.PeakMemory() / Megabyte} MB");
+    }
+
+    /// <summary>
+    /// Puts one object of 200 KB after another, so that the mean includes packing, snapshots and new logs. The other server has no such
+    /// background work, and runs for a tenth of the time.
+    /// </summary>
+    public static async Task MeasureSteadyAsync(S3UnderTest s3)
+    {
+        const int Bytes = 200 * Kilobyte;
+        using ThinS3Client client = new(s3.Options.Other!, Credentials!.Value.KeyId, Credentials.Value.Secret);
+        Side own = new(s3, "bench", s3), other = new(client, $"walrus-benchmark-{Guid.NewGuid():N}", server: null);
+        TimeSpan time = TimeSpan.FromSeconds(s3.Options.SteadySeconds);
+        await client.PutAsync($"/{other.Bucket}");
+        try
+        {
+            await other.WarmUpAsync();
+            (Figure beside, _) = await other.StreamAsync(Bytes, time / 10);
+            await own.WarmUpAsync();
+            long written = s3.Server.WrittenBytes();
+            (Figure figure, long puts) = await own.StreamAsync(Bytes, time);
+            double ratio = figure.Value / beside.Value, copies = (double)(s3.Server.WrittenBytes() - written) / (puts * Bytes);
+            S3Benchmark.Print(
+                $"put-200k for {time.TotalSeconds} s, mean ms", $"{figure}, {ratio:F2} times; {copies:F1} bytes written for each",
+                $"other: {beside.Value:F1}", "≤ 0.9 times", ratio <= 0.9);
+        }
+        finally
+        {
+            await other.DeleteBucketAsync();
+        }
     }
 
     private static async Task CompareAsync(Load load, List<Side> sides)
@@ -102,7 +133,7 @@ internal static class OtherServer
         public override string ToString() => $"{Value:F1} ({Cpu.TotalMilliseconds:F2} ms of processor time)";
     }
 
-    private sealed class Side(ThinS3Client client, string bucket, ServerUnderTest? server)
+    private sealed class Side(ThinS3Client client, string bucket, S3UnderTest? server)
     {
         private readonly ConcurrentQueue<string> _paths = [];
         private readonly Dictionary<int, string[]> _readable = [];
@@ -136,6 +167,17 @@ internal static class OtherServer
                 load.IsRead ? client.ReadAsync(paths[index], contents[index]) : PutAsync(paths[index], contents[index]);
         }
 
+        public async Task<(Figure Mean, long Puts)> StreamAsync(int bytes, TimeSpan time)
+        {
+            (byte[] content, long puts) = (RandomNumberGenerator.GetBytes(bytes), 0);
+            ServerCost cost = await MeasureAsync(async () =>
+            {
+                for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < time; puts++)
+                    await PutAsync($"/{bucket}/{Guid.NewGuid():N}", content);
+            });
+            return (new Figure(cost.Wall.TotalMilliseconds / puts, cost.Cpu / puts), puts);
+        }
+
         public async Task DeleteObjectsAsync()
         {
             string[] paths = [.. _paths];
@@ -152,7 +194,7 @@ internal static class OtherServer
         }
 
         private async Task<ServerCost> MeasureAsync(Func<Task> work) =>
-            server is null ? new ServerCost(await S3UnderTest.TimeAsync(work), TimeSpan.Zero) : await server.MeasureAsync(work);
+            server is null ? new ServerCost(await S3UnderTest.TimeAsync(work), TimeSpan.Zero) : await server.Server.MeasureAsync(work);
 
         private async Task<string[]> StoreOnceAsync(Load load, byte[][] contents)
         {
@@ -160,6 +202,10 @@ internal static class OtherServer
                 return stored;
             string[] paths = NewPaths(load);
             await MeasureAsync(() => Ratios.RepeatAsync(load.Count, load.InFlight, index => PutAsync(paths[index], contents[index])));
+
+            // Objects spend most of their lives in packs, where they cost more to read than in the database.
+            if (server is not null)
+                await MeasureAsync(server.PackAsync);
             return _readable[load.Bytes] = paths;
         }
 

@@ -18,6 +18,7 @@ internal static class S3Benchmark
         ["versions"] = Ratios.MeasureVersionsAsync,
         ["baseline"] = Ratios.MeasureBaselineAsync,
         ["other"] = OtherServer.MeasureAsync,
+        ["steady"] = OtherServer.MeasureSteadyAsync,
         ["outages"] = Outages.MeasureAsync,
         ["short"] = ShortReads.MeasureAsync,
         ["healing"] = Healing.MeasureLargeAsync,

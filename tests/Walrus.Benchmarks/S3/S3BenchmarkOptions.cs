@@ -32,6 +32,11 @@ internal sealed record S3BenchmarkOptions
 
     public string Server { get; private init; } = Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll");
 
+    /// <summary>A folder with a mounted file system for each disk. <see cref="Server"/> must then be the command <c>walrus</c>.</summary>
+    public string? Disks { get; init; }
+
+    public int SteadySeconds { get; private init; } = 600;
+
     public string? Baseline { get; private init; }
 
     public string Aws { get; private init; } = "aws";
@@ -57,7 +62,7 @@ internal sealed record S3BenchmarkOptions
     private string? MissingOption(string row) => row switch
     {
         "baseline" or "healing" or "distant" when Baseline is null => "--baseline",
-        "other" or "outages" when Other is null || OtherServer.Credentials is null =>
+        "other" or "outages" or "steady" when Other is null || OtherServer.Credentials is null =>
             "--other, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
         "outages" when OtherDrives is null || OtherProcess is null => "--other-drives and --other-pid",
         _ => null,
@@ -72,6 +77,8 @@ internal sealed record S3BenchmarkOptions
         ["--other-drives", string folder] => options with { OtherDrives = folder },
         ["--other-pid", string number] => options with { OtherProcess = Number(number) },
         ["--server", string file] => options with { Server = file },
+        ["--disks", string folder] => options with { Disks = folder },
+        ["--steady-seconds", string number] => options with { SteadySeconds = Number(number) },
         ["--baseline", string file] => options with { Baseline = file },
         ["--aws", string program] => options with { Aws = program },
         ["--folder", string folder] => options with { Folder = folder },
@@ -81,7 +88,7 @@ internal sealed record S3BenchmarkOptions
         _ => throw new ArgumentException(
             $"Unknown option '{string.Join(' ', pair)}'. These take a value each: "
             + "--rows, --other, --other-drives, --other-pid, --loads, --server, --baseline, --aws, "
-            + "--encoding, --folder, --shards, --upload-gb, --port."),
+            + "--disks, --steady-seconds, --encoding, --folder, --shards, --upload-gb, --port."),
     };
 
     private static int Number(string text) =>

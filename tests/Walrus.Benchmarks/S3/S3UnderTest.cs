@@ -20,7 +20,8 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
 
     public static async Task<S3UnderTest> StartAsync(string program, string folder, int port, S3BenchmarkOptions options)
     {
-        ServerUnderTest server = await ServerUnderTest.StartAsync(program, folder, nodes: 10, options.Shards, port);
+        string[] serve = options.Disks is null ? [] : [ServerUnderTest.Serve, .. ListDisks(options, folder).Select(CreateFolder)];
+        ServerUnderTest server = await ServerUnderTest.StartAsync(program, folder, nodes: 10, options.Shards, port, serve);
         try
         {
             S3UnderTest s3 = new(server, options, ReadVariables(folder));
@@ -35,6 +36,8 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
             await server.DisposeAsync();
             throw;
         }
+
+        static string CreateFolder(string path) => Directory.CreateDirectory(path).FullName;
     }
 
     public static Dictionary<string, string> ReadVariables(string folder) => File.ReadLines(Path.Combine(folder, "s3.env"))
@@ -42,8 +45,9 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         .ToDictionary(static pair => pair[0], static pair => pair[1]);
 
     /// <summary>Starts a second server with the release that <c>--baseline</c> specifies.</summary>
-    public Task<S3UnderTest> StartBaselineAsync() =>
-        StartAsync(Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15, Options with { Encoding = "full" });
+    public Task<S3UnderTest> StartBaselineAsync() => StartAsync(
+        Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15,
+        Options with { Disks = null, Encoding = Options.Encoding == "compact" ? "compact" : "full" });
 
     /// <summary>Throws if any put has fallen back to a full blob, because the figures would then be wrong.</summary>
     public async Task RequireNoFallbackAsync(string bucket)
@@ -51,6 +55,21 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         S3StatusBody status = await GetStatusAsync();
         if (status.Buckets.Single(found => found.Name == bucket).Space is not { FullBytes: 0 })
             throw new InvalidOperationException($"The bucket '{bucket}' has full blobs. {status.Fallback ?? status.BalancedFallback}");
+    }
+
+    /// <summary>Waits until no file is left in the database. Without the development clock, that takes five minutes.</summary>
+    public async Task PackAsync()
+    {
+        using PeriodicTimer poll = new(TimeSpan.FromSeconds(1));
+        for (int step = 0; (await GetStatusAsync()).Buckets.Any(static bucket => bucket.WaitingFiles > 0); step++)
+        {
+            if (step == 600)
+                throw new InvalidOperationException("Some files are not packed after ten minutes.");
+            if (Options.Disks is null)
+                (await Server.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 60 })).EnsureSuccessStatusCode().Dispose();
+            else
+                await poll.WaitForNextTickAsync();
+        }
     }
 
     /// <summary>Stores 1 KB objects under new keys, or under the specified key. Returns the duration of each request.</summary>
@@ -70,11 +89,17 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         return Stopwatch.GetElapsedTime(start);
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Dispose();
-        return Server.DisposeAsync();
+        await Server.DisposeAsync();
+        foreach (string disk in ListDisks(Options, Server.Folder))
+            Directory.Delete(disk, recursive: true);
     }
+
+    /// <summary>Lists a folder on each disk that has the name of the data folder.</summary>
+    private static IEnumerable<string> ListDisks(S3BenchmarkOptions options, string data) =>
+        options.Disks is null ? [] : Directory.GetDirectories(options.Disks).Select(disk => Path.Combine(disk, Path.GetFileName(data)));
 }
 
 /// <summary>Signs requests for any S3 server. It does not hash bodies, since the client of <c>/v1/blobs</c> does not either.</summary>

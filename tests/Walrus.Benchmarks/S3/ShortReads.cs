@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Security.Cryptography;
 
 namespace Walrus.Benchmarks.S3;
@@ -24,7 +23,7 @@ internal static class ShortReads
             await Ratios.RepeatAsync(Files, inFlight: 8, file => s3.PutAsync($"/{bucket}/{file}", new ByteArrayContent(files[file])));
         }
 
-        await s3.Server.MeasureAsync(() => PackAsync(s3));
+        await s3.Server.MeasureAsync(s3.PackAsync);
         await s3.RequireNoFallbackAsync("compact");
         await CompareAsync(s3, "a packed file of 4 KB", bucket =>
         {
@@ -36,14 +35,6 @@ internal static class ShortReads
             int start = Random.Shared.Next(LargeBytes - RangeBytes);
             return s3.ReadAsync($"/{bucket}/large", large, start..(start + RangeBytes));
         });
-    }
-
-    private static async Task PackAsync(S3UnderTest s3)
-    {
-        for (int minute = 0; minute < 10; minute++)
-            (await s3.Server.Gateway.PostAsJsonAsync("/dev/v1/clock/advance", new { seconds = 60 })).EnsureSuccessStatusCode().Dispose();
-        if ((await s3.GetStatusAsync()).Buckets.Any(static bucket => bucket.WaitingFiles > 0))
-            throw new InvalidOperationException("Some files are not packed after ten minutes.");
     }
 
     private static async Task CompareAsync(S3UnderTest s3, string subject, Func<string, Task> read)
