@@ -21,6 +21,7 @@ using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Relaying;
 using Walrus.Gateway.Resuming;
 using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.OpenApi.Pages;
 using Walrus.ServiceDefaults;
@@ -95,8 +96,9 @@ public static class GatewayApi
     private static void MapStores(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, Publishers publishers)
     {
         Publisher publisher = publishers.For(options.Account, options.BurnsAfterStore);
-        RequestTally stores = new(
+        RequestTally tally = new(
             services.GetRequiredService<IMeterFactory>(), "walrus.stores", "{store}", "Requests to store a blob, by result.");
+        StoreRoutes stores = new(tally, services.GetService<ICommitLog>());
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
         SpoolSpace space = services.GetRequiredService<SpoolSpace>();
         BodyLimit limit = new(options.MaxBodySize ?? publisher.Parameters.MaxBlobSize, publisher.Parameters);

@@ -55,6 +55,8 @@ internal static class S3Services
         services.AddSingleton<BlobExpiryOutlook>().AddSingleton<RescueRenewals>().AddSingleton<DiskRelief>().AddSingleton<RestoreCheck>();
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BlobExpiryOutlook>());
         services.AddSingleton<BlobRenewals>().AddJob<RenewalDriver>().AddJob<MaintenanceDriver>();
+        if (setup.Settings.InlinesLoneFiles)
+            services.AddJob<PackingDriver>();
         if (setup.Settings.Buckets.Count > 0)
             services.AddJob<DeclaredBuckets>();
 

@@ -35,6 +35,12 @@ public sealed record S3Settings
     /// <summary>The access keys that the configuration declares. They are valid, and each has an id and a secret.</summary>
     internal IReadOnlyList<S3KeyOrder> Keys { get; init; } = [];
 
+    /// <summary>
+    /// Whether a private file of up to <see cref="MaxInlineBytes"/> stays in the database too, if no other arrives at the same time and
+    /// the commit log is current.
+    /// </summary>
+    internal bool InlinesLoneFiles { get; init; }
+
     /// <summary>The encoding of new buckets.</summary>
     internal BucketEncoding Encoding { get; init; }
 

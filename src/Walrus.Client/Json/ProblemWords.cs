@@ -23,6 +23,7 @@ internal static class ProblemWords
         "compact_at_risk" => "Compact or balanced blobs may not survive another failure.",
         "s3_compact_fallback" => "Compact or balanced buckets get full blobs for now.",
         "recovery_behind" => "No disk has a current recovery copy.",
+        "recovery_window" => "The latest changes would be lost with the data folder.",
         "recovery_copy_failing" => "The recovery copy on a disk cannot be kept up to date.",
         "recovery_keys_failing" => "The keys on the disks cannot be kept up to date.",
         "running_out" => "The outlook has a warning.",

@@ -23,9 +23,10 @@ public static partial class DurableFile
     /// enough: the system reports a lost write only once, and reads may still return the lost data from the cache.
     /// </summary>
     /// <param name="name">The file's name, for the error message.</param>
+    /// <param name="includesTimes">Whether the file's timestamps must become durable too.</param>
     /// <exception cref="IOException">The data may not have reached the disk. The HResult is the system's error code.</exception>
     [SuppressMessage("ApiDesign", "RS0030", Justification = "On Windows, the runtime reports the failure.")]
-    internal static void Sync(SafeFileHandle file, string name)
+    internal static void Sync(SafeFileHandle file, string name, bool includesTimes = true)
     {
         if (OperatingSystem.IsWindows())
         {
@@ -36,7 +37,7 @@ public static partial class DurableFile
         int error;
         do
         {
-            error = TrySync(file);
+            error = TrySync(file, includesTimes);
         }
         while (error == Interrupted);
         if (error != 0)
@@ -44,7 +45,7 @@ public static partial class DurableFile
     }
 
     /// <summary>Returns 0 on success, otherwise the system's error code.</summary>
-    private static int TrySync(SafeFileHandle file)
+    private static int TrySync(SafeFileHandle file, bool includesTimes)
     {
         // On macOS, use F_FULLFSYNC, because fsync leaves the data in the drive's cache. Fall back to fsync on file systems without it.
         if (OperatingSystem.IsMacOS())
@@ -54,11 +55,15 @@ public static partial class DurableFile
                 return error;
         }
 
-        return SyncFile(file) == 0 ? 0 : Marshal.GetLastPInvokeError();
+        int result = includesTimes || !OperatingSystem.IsLinux() ? SyncFile(file) : SyncData(file);
+        return result == 0 ? 0 : Marshal.GetLastPInvokeError();
     }
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int SyncFile(SafeFileHandle file);
+
+    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    private static partial int SyncData(SafeFileHandle file);
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(SafeFileHandle file, int command);

@@ -26,10 +26,10 @@ internal sealed class PublisherEndpoints(
 {
     private const string Batch = "batch";
 
-    public void Map(IEndpointRouteBuilder routes, RequestTally stores)
+    public void Map(IEndpointRouteBuilder routes, StoreRoutes stores)
     {
-        routes.MapPut("/v1/blobs", stores.Count(StoreAsync));
-        routes.MapPut("/v1/quilts", stores.Count(StoreQuiltAsync));
+        routes.MapPut("/v1/blobs", stores.Around(StoreAsync));
+        routes.MapPut("/v1/quilts", stores.Around(StoreQuiltAsync));
     }
 
     internal async Task StoreAsync(HttpContext http)

@@ -14,12 +14,12 @@ namespace Walrus.Gateway.Relaying;
 /// <summary><c>GET /v1/tip-config</c> and <c>POST /v1/blob-upload-relay</c> (HTTP API 8). Errors are plain text.</summary>
 internal sealed class RelayEndpoints(UploadRelay relay, UploadIntake intake)
 {
-    public void Map(IEndpointRouteBuilder routes, RequestTally stores)
+    public void Map(IEndpointRouteBuilder routes, StoreRoutes stores)
     {
         // This relay does not require a tip.
         routes.MapMethods("/v1/tip-config", [HttpMethods.Get, HttpMethods.Head], static http =>
             http.JsonAsync(static json => json.WriteStringValue("no_tip")));
-        routes.MapPost("/v1/blob-upload-relay", stores.Count(StoreAsync));
+        routes.MapPost("/v1/blob-upload-relay", stores.Around(StoreAsync));
     }
 
     private async Task StoreAsync(HttpContext http)

@@ -23,9 +23,9 @@ internal sealed class ResumableEndpoints(
 {
     private const string Route = UploadAddress.Path + "{upload}";
 
-    public void Map(IEndpointRouteBuilder routes, RequestTally stores)
+    public void Map(IEndpointRouteBuilder routes, StoreRoutes stores)
     {
-        routes.MapPatch(Route, stores.Count(AppendAsync));
+        routes.MapPatch(Route, stores.Around(AppendAsync));
         // Some proxies convert HEAD to GET.
         routes.MapMethods(Route, [HttpMethods.Get, HttpMethods.Head], (RequestDelegate)DescribeAsync);
         routes.MapDelete(Route, (RequestDelegate)CancelAsync);

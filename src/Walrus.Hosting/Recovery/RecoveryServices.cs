@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
@@ -41,6 +42,8 @@ internal static class RecoveryServices
             JournalFolder = options.Journal == StorageKind.Local ? StorageFactory.JournalFolder(options) : null,
         });
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RecoveryPoints>(provider, options, parts));
+        if (!options.IsCluster)
+            services.AddSingleton<CommitLog>().AddSingleton<ICommitLog>(static provider => provider.GetRequiredService<CommitLog>());
         services.AddJob<RecoveryCopies>();
     }
 }

@@ -72,7 +72,11 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         return options with
         {
             Disks = settings.Disks,
-            S3Settings = options.S3Settings with { RootKey = options.S3Settings.RootKey ?? settings.SpareRootKey },
+            S3Settings = options.S3Settings with
+            {
+                RootKey = options.S3Settings.RootKey ?? settings.SpareRootKey,
+                InlinesLoneFiles = settings.FoundedBy is not null && configuration[OptionTable.S3Inline.Option.Key] is null,
+            },
             Tls = files is null ? options.Tls : new PemFiles(folder.CertificateFile, folder.CertificateKeyFile) { Renew = files.Update },
             Served = new ServedServer(folder, settings)
             {

@@ -17,6 +17,10 @@ internal static class SnapshotFormat
 {
     private const int BufferBytes = 64 << 10, IdsPerStatement = 5000, RowsPerReport = 10_000;
 
+    // The indexes of the saved tables that have a row which changed after the change $1.
+    private static readonly string ChangedTables = string.Join(" UNION ALL ", CatalogSchema.SavedTables.Select(static (saved, index) =>
+        $"SELECT {index} WHERE EXISTS (SELECT 1 FROM change c CROSS JOIN {saved.Table} t WHERE c.id > $1 AND t.id = c.row_id)"));
+
     private enum ValueKind : byte { Null, Number, Text, Bytes }
 
     /// <summary>Saves a catalog that this release has opened. Returns the number of rows written.</summary>
@@ -34,11 +38,15 @@ internal static class SnapshotFormat
     /// Saves the rows that changed after <c>afterChange</c>, or all rows if it is null. Only a full save is compressed, because recent rows
     /// mostly contain small encrypted files.
     /// </summary>
-    public static Task SaveStepAsync(SqlSession db, Stream destination, long? afterChange, CancellationToken cancellationToken)
+    public static async Task SaveStepAsync(SqlSession db, Stream destination, long? afterChange, CancellationToken cancellationToken)
     {
+        // A step usually has one request's changes, so it leaves out the tables that have none.
+        IReadOnlyList<(string, string)> tables = afterChange is > 0 and { } after
+            ? await db.QueryAsync(ChangedTables, static row => CatalogSchema.SavedTables[row.GetInt32(0)], after)
+            : CatalogSchema.SavedTables;
         CompressionLevel level = afterChange is null ? CompressionLevel.Fastest : CompressionLevel.NoCompression;
         GZipStream compressed = new(destination, level, leaveOpen: true);
-        return WriteAsync(db, compressed, CatalogSchema.SavedTables, afterChange, _ => cancellationToken.ThrowIfCancellationRequested());
+        await WriteAsync(db, compressed, tables, afterChange, _ => cancellationToken.ThrowIfCancellationRequested());
     }
 
     /// <summary>

@@ -48,7 +48,7 @@ internal sealed class ContentStore(
         long? lockedEpoch = encrypts && version.CompliantUntil is { } until ? terms.EpochAfter(until) : null;
         BucketEncoding encoding = lockedEpoch is null || bucket.Encoding == BucketEncoding.Balanced ? bucket.Encoding : BucketEncoding.Full;
         StorePlan plan = new(StorePurpose.Upload, encoding) { LockedEpoch = lockedEpoch, IsEncrypted = encrypts };
-        StoreBudget.Admission admission = await budget.AdmitAsync(length, plan);
+        StoreBudget.Admission admission = await budget.AdmitAsync(length, plan, bucket.IsPublic);
 
         // A balanced blob is deletable at first, so that it can fall back to a full one.
         Target target = lockedEpoch is not null && encoding == BucketEncoding.Balanced

@@ -1,12 +1,13 @@
 using Walrus.Client.S3;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;
 
 /// <summary>Starts this process's event listeners and limits their number. Also deletes old events from the catalog's feed.</summary>
-internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : IJob
+internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock, ICommitLog? commits = null) : IJob
 {
     // Each user may have 100 listeners. Once all users together have 200, every user except root is limited to 10. Only the operator can
     // add users, so no overall limit is needed.
@@ -27,7 +28,7 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock) : I
 
     public TimeSpan Period => TimeSpan.FromMinutes(1);
 
-    public FeedReader Reader { get; } = new(catalog, clock.Underlying);
+    public FeedReader Reader { get; } = new(catalog, commits, clock.Underlying);
 
     private TimeProvider Time => clock.Underlying;
 

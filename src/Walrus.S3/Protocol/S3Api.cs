@@ -32,7 +32,7 @@ namespace Walrus.S3.Protocol;
 internal sealed partial class S3Api(
     S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogFence fence, S3Metrics metrics,
     RequestAccess access, RequestBudget budget, MinioProbes probes, MisplacedBuckets misplaced, RequestLog log, KeyMonitor keys,
-    NetworkClock clock, ILogger<S3Api> logger)
+    NetworkClock clock, ILogger<S3Api> logger, ICommitLog? commits = null)
 {
     public async Task HandleAsync(HttpContext http)
     {
@@ -93,7 +93,19 @@ internal sealed partial class S3Api(
         // Kestrel sends no 100 Continue for an empty body.
         if (request.Http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false)
             CloseIfExpecting(request.Http);
+        if (commits is not null && operation.NeedsCatalog && request.Http.Request.Method is not ("GET" or "HEAD"))
+            DelaySuccess(request);
         await operation.RunAsync(request);
+        await request.WaitForCopiesAsync();
+    }
+
+    /// <summary>Keeps an operation that writes its own response from reporting success before the commit log has its changes.</summary>
+    private void DelaySuccess(S3Request request)
+    {
+        request.Commits = commits;
+        request.Response.OnStarting(() => request.Response.StatusCode >= StatusCodes.Status400BadRequest || S3Xml.StartsEarly(request.Http)
+            ? Task.CompletedTask
+            : request.WaitForCopiesAsync());
     }
 
     /// <summary>

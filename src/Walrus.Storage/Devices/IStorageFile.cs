@@ -65,6 +65,16 @@ public interface IStorageFile : IDisposable
     ValueTask SyncAsync();
 
     /// <summary>
+    /// Writes and syncs, and may block the calling thread for both. The file's modification time need not become durable, which saves the
+    /// file system a write if the file does not grow.
+    /// </summary>
+    internal async ValueTask WriteDurablyAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
+    {
+        await WriteAsync(offset, buffers);
+        await SyncAsync();
+    }
+
+    /// <summary>
     /// Hints that a range will be synced soon, so that the system can start writing it back and the sync has less to do. Any errors are
     /// reported by the sync.
     /// </summary>

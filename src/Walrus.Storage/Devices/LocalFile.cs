@@ -78,6 +78,13 @@ internal sealed class LocalFile(string name, SafeFileHandle handle, DiskReader r
 
     public ValueTask SyncAsync() => new(DiskThreads.Shared.RunAsync(() => DurableFile.Sync(handle, Name)));
 
+    ValueTask IStorageFile.WriteDurablyAsync(long offset, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
+    {
+        Write(offset, buffers);
+        DurableFile.Sync(handle, Name, includesTimes: false);
+        return ValueTask.CompletedTask;
+    }
+
     public void BeginSync(long offset, long length) => SystemCalls.BeginWriteBack(handle, offset, length);
 
     public void Truncate(long length) => RandomAccess.SetLength(handle, length);

@@ -67,15 +67,19 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>
-    /// Returns the end position of the recovery copy, or null if there is no copy. Throws if the copy has blocks that the ledger lacks.
+    /// Returns the checkpoint of the recovery copy, or null if there is no copy. Throws if the copy has blocks that the ledger lacks.
     /// However, if the operator has chosen to discard such a copy, moves it aside and returns null.
     /// </summary>
     private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
     {
-        CopyMark? mark = await CopyMark.ReadAsync(disk.Open(Folder.Copy), cancellationToken);
-        bool hasDiscardedNames = mark?.Names is { } names && source.Discarded.Contains(DiscardedCopies.EntryFor(names));
-        if (mark is null || (!hasDiscardedNames && await mark.IsPartOfAsync(source.Journal, cancellationToken)))
-            return mark;
+        IStorageDevice device = disk.Open(Folder.Copy);
+        if (await StoredCopy.OpenAsync(device, failure => LogUnreadable(logger, failure), cancellationToken) is not { } copy)
+            return null;
+
+        CopyMark mark = copy.Mark;
+        bool hasDiscardedNames = mark.Names is { } names && source.Discarded.Contains(DiscardedCopies.EntryFor(names));
+        if (!hasDiscardedNames && await mark.IsPartOfAsync(source.Journal, cancellationToken))
+            return copy.Checkpoint;
         if (!hasDiscardedNames && !source.Discarded.Contains(DiscardedCopies.EntryFor(mark)))
             throw new InvalidDataException($"{Folder.Copy} has blocks that the ledger lacks. If they are not needed, move it aside.");
         SetAside();
@@ -138,4 +142,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
 
     [LoggerMessage(2, LogLevel.Warning, "A recovery copy with changes that the server lacks was moved to {Folder}. You can delete it.")]
     private static partial void LogSetAside(ILogger logger, string folder);
+
+    [LoggerMessage(4, LogLevel.Warning, "{Failure}")]
+    private static partial void LogUnreadable(ILogger logger, string failure);
 }

@@ -8,6 +8,7 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Recovery;
 using Walrus.Storage;
 using Walrus.Storage.Bookmarks;
+using Walrus.Storage.Commits;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 
@@ -24,12 +25,15 @@ internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset
     /// <summary>The version of the catalog at the end of the log. Release 1.4 did not record it.</summary>
     public CatalogVersion? Version { get; init; }
 
+    /// <summary>The state of the server at the end of the log. Release 1.4 did not record it.</summary>
+    public CommitStamp Stamp { get; init; }
+
     public static string FileOf(NameLogEnd end) => Prefix + Path.GetFileName(end.Log);
 }
 
 /// <summary>
-/// Marks where a recovery copy ends. Any bytes beyond that point are not part of the copy. The mark is written only after the ledger's
-/// journal and S3's catalog have been copied, so it always points to matching versions of the two.
+/// Marks where a recovery copy's files end. Any bytes beyond that point are not part of the copy. The mark is written only after the
+/// ledger's journal and S3's catalog have been copied, so it always points to matching versions of the two. The commit log may continue it.
 /// </summary>
 /// <param name="Position">The number of journal records.</param>
 /// <param name="Block">The header of the last block, in BCS.</param>
@@ -41,6 +45,9 @@ internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time
     private const string FileName = "mark";
 
     public int Format { get; init; } = CurrentFormat;
+
+    /// <summary>The state of the server, which the next record of the commit log builds on. Release 1.4 did not record it.</summary>
+    public CommitStamp Stamp { get; init; }
 
     [JsonIgnore]
     public BlockHeader Head => BcsFormat.FromBytes<BlockHeader>(Block);
@@ -56,14 +63,13 @@ internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time
         new LocalLedgerBookmark(device.Location) { FileName = FileName, IsSynced = true, OpenDevice = _ => device };
 
     /// <summary>Reads where a recovery copy ends. Returns null if that record is missing or damaged.</summary>
-    public static async Task<CopyMark?> ReadAsync(IStorageDevice device, CancellationToken cancellationToken)
-    {
-        if (await FileOn(device).ReadAsync(cancellationToken) is not { } json)
-            return null;
-        return JsonSerializer.Deserialize<CopyMark>(json.Span, JsonSerializerOptions.Web) is { Format: CurrentFormat } mark
+    public static async Task<CopyMark?> ReadAsync(IStorageDevice device, CancellationToken cancellationToken) =>
+        await FileOn(device).ReadAsync(cancellationToken) is { } json ? Parse(json, device.Location) : null;
+
+    public static CopyMark Parse(ReadOnlyMemory<byte> json, string folder) =>
+        JsonSerializer.Deserialize<CopyMark>(json.Span, JsonSerializerOptions.Web) is { Format: CurrentFormat } mark
             ? mark
-            : throw new StorageFormatException($"The recovery copy in {device.Location} was written by a newer release.");
-    }
+            : throw new StorageFormatException($"The recovery copy in {folder} was written by a newer release.");
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, JsonSerializerOptions.Web);
 

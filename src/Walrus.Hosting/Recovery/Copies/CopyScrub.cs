@@ -73,7 +73,7 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
     private async Task<long> CheckSliceAsync(long position, ReadPace pace, CancellationToken cancellationToken)
     {
         long bytes = 0;
-        StoredCopy copy = new(writer.Device, writer.Mark!);
+        StoredCopy copy = new(writer.Device, writer.Mark!, changes: []);
         await foreach (ReadOnlyMemory<byte> record in copy.ReadJournalAsync(position, isUncached: true))
         {
             await pace.KeepAsync(record.Length, cancellationToken);
@@ -83,7 +83,7 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
                 return position;
         }
 
-        await CheckOtherFilesAsync(new StoredCopy(writer.Device, writer.Mark!), pace, cancellationToken);
+        await CheckOtherFilesAsync(new StoredCopy(writer.Device, writer.Mark!, changes: []), pace, cancellationToken);
         return 0;
     }
 

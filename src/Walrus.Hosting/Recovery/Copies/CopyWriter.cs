@@ -1,5 +1,4 @@
 using System.Buffers;
-using Walrus.Core.Bcs;
 using Walrus.S3.Recovery;
 using Walrus.Storage;
 using Walrus.Storage.Bookmarks;
@@ -9,8 +8,9 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Appends new journal records and S3 catalog changes to an open recovery copy. The <c>CopyMark</c> records where the copy ends, and is
-/// updated only after the new data is synced, so a crash leaves the previous state intact. After a failure, the copy must be opened again.
+/// Writes checkpoints: appends new journal records and S3 catalog changes to the files of an open recovery copy. The <c>CopyMark</c>
+/// records where they end, and is updated only after the new data is synced, so a crash leaves the previous state intact. After a failure,
+/// the copy must be opened again.
 /// </summary>
 internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, LocalLedgerJournal journal, CopyMark? mark, CopySource source)
     : IAsyncDisposable
@@ -39,15 +39,11 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
         if (Mark is null && source.JournalFolder is { } original)
             disk.RequireRoom(MeasureJournal(original) - MeasureJournal(device.Location), mayUseReserve: false);
         await CopyJournalAsync(point.Place.Position, progress, cancellationToken);
-        DateTimeOffset time = source.Time.GetUtcNow() - source.Time.GetElapsedTime(point.Timestamp);
-        CopiedNames? before = Mark?.Names, names = before;
-        if (point.Names is ({ } log, { } end))
-        {
-            await CopyNamesAsync(log, end, cancellationToken);
-            names = new CopiedNames(end, point.Place.Position, time) { Version = point.NamesVersion };
-        }
+        if (point.Names is ({ } log, { } copied))
+            await CopyNamesAsync(log, copied.End, cancellationToken);
 
-        CopyMark next = new(point.Place.Position, BcsFormat.ToBytes(point.Place.Head), time, names, point.Disks, source.Founding);
+        CopiedNames? before = Mark?.Names, names = point.Names?.Copied ?? before;
+        CopyMark next = point.ToMark(source.Founding) with { Names = names };
         await _markFile.WriteAsync(next.ToBytes(), cancellationToken);
         Mark = next;
         if (before?.End.Log != names?.End.Log)
@@ -58,10 +54,7 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
 
     private static long MeasureJournal(string folder) => new DirectoryInfo(folder).GetFiles("*.journal").Sum(static file => file.Length);
 
-    private bool Has(RecoveryPoint point) => Mark is { } last
-        && last.Position >= point.NeededPosition
-        && last.Disks == point.Disks
-        && (point.Names is not { } names || last.Names?.End == names.End);
+    private bool Has(RecoveryPoint point) => Mark is { } last && last.Stamp == point.Stamp && last.Position >= point.NeededPosition;
 
     private async Task CopyJournalAsync(long end, Action progress, CancellationToken cancellationToken)
     {

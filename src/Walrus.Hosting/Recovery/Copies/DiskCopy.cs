@@ -9,12 +9,14 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// skipped while the task is busy, so no queue builds up. Only <c>RecoveryCopies</c> calls this class's methods, but any thread may read
 /// its properties.
 /// </summary>
-internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger logger)
+/// <param name="commits">The server's commit log, or null in a cluster.</param>
+internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, CommitLog? commits, ILogger logger)
 {
     private readonly CopyFolder _folder = new(disk, source, logger);
     private readonly TimeProvider _time = source.Time;
     private volatile RecoveryPoint? _reached;
     private volatile string? _failure;
+    private volatile CommitWriter? _log;
     private Task _work = Task.CompletedTask;
     private CopyWriter? _writer;
     private CopyUpkeep? _upkeep;
@@ -27,9 +29,13 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
     /// <summary>The last state of the server that was written to this recovery copy, or null if that is unknown.</summary>
     public RecoveryPoint? Reached => _reached;
 
+    /// <summary>The sequence number that a restore would find on this disk, or 0 if that is unknown.</summary>
+    public long Durable => disk.Works ? _log?.Durable ?? 0 : 0;
+
     public bool HasFailed => _failure is not null;
 
-    public string? Trouble => _failure ?? _upkeep?.Failure ?? (IsStalled ? "The disk is too slow, or does not respond." : null);
+    public string? Trouble =>
+        _failure ?? _log?.Failure ?? _upkeep?.Failure ?? (IsStalled ? "The disk is too slow, or does not respond." : null);
 
     /// <summary>Whether the copy's disk works and the copy lags the ledger by at most <c>MaxLag</c>.</summary>
     public bool IsRecent => disk.Works && _reached is { } point && _time.GetElapsedTime(point.Timestamp) <= source.Limits.MaxLag;
@@ -47,6 +53,13 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
         Interlocked.CompareExchange(ref _behindSince, _time.GetTimestamp(), comparand: 0);
         if (MayStart)
             Write(point, cancellationToken);
+    }
+
+    /// <summary>Starts to write a point that requests wait for. If the commit log cannot take it, writes a checkpoint.</summary>
+    public void StartCommitting(RecoveryPoint point, CancellationToken cancellationToken)
+    {
+        if (_log?.TryStart() != true)
+            StartWriting(point, cancellationToken);
     }
 
     /// <summary>Closes the files, so that the disk can be unmounted.</summary>
@@ -123,6 +136,8 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
         }
 
         _reached = point;
+        if (commits is not null)
+            (_log ??= new CommitWriter(disk, _writer.Device, commits.Backlog, commits.Release)).RecordCheckpoint(point.Stamp.Sequence);
         if (_time.GetElapsedTime(started) <= source.Limits.MaxLag)
             Volatile.Write(ref _behindSince, 0);
         if (_upkeep is null)
@@ -154,6 +169,8 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, ILogger log
     private async Task CloseAsync()
     {
         _reached = null;
+        if (Interlocked.Exchange(ref _log, null) is { } log)
+            await log.DisposeAsync();
         if (Interlocked.Exchange(ref _upkeep, null) is { } upkeep)
             await upkeep.DisposeAsync();
         if (Interlocked.Exchange(ref _writer, null) is { } writer)

@@ -10,18 +10,22 @@ namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
 /// Maintains the recovery copies: copies of the ledger and of S3's catalog (its "names") on the sliver disks. Once a second, this job
-/// captures the server's state as a recovery point, and writes that point to each copy. Uploads never wait for these writes, but slivers
-/// are erased only after their deletion has been copied. Decision 0066 explains the design.
+/// captures the server's state as a recovery point, and writes that point to each copy as a checkpoint. In between, it takes points for
+/// the <see cref="CommitLog"/>. Slivers are erased only after a checkpoint has their deletion. Decision 0066 explains the design.
 /// </summary>
 internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecycleService, IDisposable
 {
     // The wait is long, because a sleeping disk may need most of the shutdown period to spin up.
     private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(8);
 
+    // A disk that wakes up should raise no alarm.
+    private static readonly TimeSpan WindowGrace = TimeSpan.FromSeconds(5);
+
     private readonly RecoveryDisks _disks;
     private readonly RecoveryPoints _points;
     private readonly CopySource _source;
     private readonly LedgerReplica _replica;
+    private readonly CommitLog? _commits;
     private readonly ILogger _logger;
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly CancellationTokenSource _stopped = new();
@@ -33,14 +37,17 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
 
     public RecoveryCopies(
         RecoveryDisks disks, RecoveryPoints points, CopySource source, LedgerReplica replica, LocalNodes nodes, HealthRegistry health,
-        ILogger<RecoveryCopies> logger)
+        ILogger<RecoveryCopies> logger, CommitLog? commits = null)
     {
-        (_disks, _points, _source, _replica, _logger) = (disks, points, source, replica, logger);
+        (_disks, _points, _source, _replica, _commits, _logger) = (disks, points, source, replica, commits, logger);
+        commits?.Flush = FlushAsync;
         _recentAt = source.Time.GetTimestamp();
         foreach (LocalNode node in nodes.All)
             node.ErasureGate = this;
         health.Watch(new Problem("recovery_behind") { Grace = source.Limits.Alarm }, ExplainLag);
         health.Watch(new Problem("recovery_copy_failing") { Grace = source.Limits.Alarm }, ExplainTrouble);
+        if (commits is not null)
+            health.Watch(new Problem("recovery_window") { Grace = WindowGrace }, ExplainWindow);
     }
 
     public JobOptions Options { get; } = new("recovery_copies") { StartsAtOnce = true, MaxBackoffPeriods = 1 };
@@ -53,7 +60,10 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
 
     // Make no recovery copies if the committee agrees on blocks by consensus. The other operators then have their own copies of the ledger,
     // and a restored ledger would conflict with those.
-    private int Wanted => _replica.OrdersByCommittee ? 0 : _disks.WantedCopies;
+    private int Wanted => _replica.OrdersByCommittee ? 0 : _disks.CountWantedCopies(Shards);
+
+    // Until the first step has read it from the ledger, any number gives the same answer to whether copies are wanted.
+    private int Shards { get; set; }
 
     private bool IsPromised => Wanted > 0 && _disks.AreEnough;
 
@@ -82,6 +92,7 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         if (_holders is null)
         {
             await _replica.WaitUntilCaughtUpAsync(cancellationToken);
+            Shards = _replica.Read(static machine => machine.Genesis.Shards);
             Volatile.Write(ref _recentAt, _source.Time.GetTimestamp());
         }
 
@@ -89,7 +100,10 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         try
         {
             DiskCopy[] holders = AssignCopies();
-            if (holders is not [] && await _points.TakeAsync(cancellationToken) is { } point)
+            _commits?.UseCopies(holders, Wanted == 0 ? 0 : _disks.CountNeededCopies(Shards));
+            RecoveryPoint? point = holders is [] ? null : await TakePointAsync(cancellationToken);
+            _commits?.CatchUp(point);
+            if (point is not null)
                 Array.ForEach(holders, copy => copy.StartWriting(point, _stopped.Token));
             return StepResult.Done;
         }
@@ -107,6 +121,7 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     {
         if (Interlocked.Exchange(ref _holders, null) is not { } holders)
             return;
+        _commits?.UseCopies([], needed: 0);
         _stopped.CancelAfter(StopWait);
         CancellationToken limit = _stopped.Token;
         RecoveryPoint? last = holders is [] ? null : await TakeLastPointAsync(limit);
@@ -160,7 +175,7 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     private DiskCopy[] AssignCopies()
     {
         IEnumerable<RecoveryDisk> added = _disks.List().Except(_all.Select(static copy => copy.Disk));
-        _all = [.. _all, .. added.Select(disk => new DiskCopy(disk, _source, _logger))];
+        _all = [.. _all, .. added.Select(disk => new DiskCopy(disk, _source, _commits, _logger))];
         DiskCopy[] holders = _holders = ChooseHolders();
         if (holders.Any(static copy => copy.IsRecent))
             Volatile.Write(ref _recentAt, _source.Time.GetTimestamp());
@@ -190,6 +205,41 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         return [.. kept, .. candidates.Take(Wanted - kept.Count(static copy => !copy.IsStalled))];
     }
 
+    private Task<RecoveryPoint?> TakePointAsync(CancellationToken cancellationToken)
+    {
+        return _commits is null ? _points.TakeAsync(cancellationToken) : _commits.TakeAsync(CatchUpAndTakeAsync, cancellationToken);
+
+        // A request may have been answered by the orderer before the replica has applied its block.
+        async Task<RecoveryPoint?> CatchUpAndTakeAsync()
+        {
+            await _replica.CatchUpAsync(cancellationToken);
+            return await _points.TakeAsync(cancellationToken);
+        }
+    }
+
+    /// <summary>Takes a recovery point for the requests that wait. If this fails, they wait for the next step.</summary>
+    private async Task FlushAsync()
+    {
+        try
+        {
+            CancellationToken stopped = _stopped.Token;
+            await _turn.WaitAsync(stopped);
+            try
+            {
+                if (_holders is [_, ..] holders && await TakePointAsync(stopped) is { } point)
+                    Array.ForEach(holders, copy => copy.StartCommitting(point, stopped));
+            }
+            finally
+            {
+                _turn.Release();
+            }
+        }
+        catch (Exception exception)
+        {
+            LogUnflushed(_logger, exception.Message);
+        }
+    }
+
     /// <summary>Takes the final recovery point at shutdown.</summary>
     private async Task<RecoveryPoint?> TakeLastPointAsync(CancellationToken limit)
     {
@@ -214,6 +264,14 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     private string? ExplainLag() => IsPromised && _holders is not null && CountCurrent() == 0
         ? $"No disk has a current recovery copy, so take a backup. {_points.NamesFailure ?? ExplainTrouble()}".TrimEnd()
         : null;
+
+    private string? ExplainWindow() => _commits!.IsBehind && IsPromised
+        ? ("Too few disks keep up with the commit log, so the latest changes would be lost with the data folder. "
+            + (_points.NamesFailure ?? ExplainTrouble())).TrimEnd()
+        : null;
+
+    [LoggerMessage(5, LogLevel.Debug, "A change was not added to the commit log at once. {Cause}")]
+    private static partial void LogUnflushed(ILogger logger, string cause);
 
     [LoggerMessage(3, LogLevel.Warning, "The server stops before a recovery copy has its last changes. {Cause}")]
     private static partial void LogUnfinished(ILogger logger, string cause);

@@ -10,7 +10,7 @@ namespace Walrus.Hosting.Recovery;
 /// </summary>
 internal sealed class RecoveryDisks
 {
-    private const int MinCopiesOfServer = 4, DevicesForPromise = 3;
+    private const int MinCopiesOfServer = 4, MinNeededCopies = 2, DevicesForPromise = 3;
 
     private readonly ServerOptions _options;
     private readonly ProcessDisks? _disks;
@@ -28,11 +28,8 @@ internal sealed class RecoveryDisks
         };
     }
 
-    /// <summary>On a single server, balanced blobs survive the loss of half of the disks, and so must one copy.</summary>
-    public int WantedCopies => _options.IsCluster ? 1 : Math.Max(MinCopiesOfServer, (Devices + 1) / 2 + 1);
-
     /// <summary>The number of eligible devices, including those that have failed.</summary>
-    public int Devices => List().Where(static disk => disk.IsEligible).DistinctBy(static disk => disk.Device).Count();
+    public int Devices => CountDevices(static _ => true);
 
     /// <summary>Whether the operator may rely on the recovery copies instead of a backup.</summary>
     public bool AreEnough => _options.IsCluster || Devices >= DevicesForPromise;
@@ -44,12 +41,25 @@ internal sealed class RecoveryDisks
     public bool HasSliversBesideData =>
         _disks?.All.Any(disk => disk.Mount?.Disk == _data.Device && disk.Tenants.Exists(static tenant => tenant.IsInService)) ?? true;
 
+    /// <summary>Returns the number of copies to keep: one more than a request waits for, so that a hung disk delays nobody.</summary>
+    public int CountWantedCopies(int shards) => _options.IsCluster ? 1 : Math.Max(MinCopiesOfServer, Tolerance(Devices, shards) + 2);
+
+    /// <summary>Returns the number of copies that must have a change, so that one survives whenever the slivers do.</summary>
+    public int CountNeededCopies(int shards) =>
+        Math.Min(Devices, Math.Max(MinNeededCopies, Tolerance(CountDevices(static disk => disk.Works), shards) + 1));
+
     /// <summary>Lists the disks. A disk that has been replaced appears as a new instance.</summary>
     public RecoveryDisk[] List()
     {
         IEnumerable<RecoveryDisk> disks = (_disks?.All ?? []).Select(disk => _known.GetOrAdd(disk, Describe));
         return [.. disks.Append(_data).DistinctBy(static disk => (disk.Folder, disk.Device))];
     }
+
+    /// <summary>Returns how many failed disks balanced blobs survive. A blob is on at most one disk for each shard.</summary>
+    private static int Tolerance(int devices, int shards) => Math.Min(devices, shards) / 2;
+
+    private int CountDevices(Func<RecoveryDisk, bool> counts) =>
+        List().Where(disk => disk.IsEligible && counts(disk)).DistinctBy(static disk => disk.Device).Count();
 
     private RecoveryDisk Describe(Disk disk)
     {

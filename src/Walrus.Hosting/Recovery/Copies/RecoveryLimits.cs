@@ -17,6 +17,9 @@ internal sealed record RecoveryLimits(ScrubPlan? Scrub)
     /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a request waits for the commit log. After that, none waits until the copies have caught up.</summary>
+    public TimeSpan CommitWait { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>How long a problem lasts before <c>/health</c> reports it.</summary>
     public TimeSpan Alarm { get; init; } = TimeSpan.FromMinutes(5);
 

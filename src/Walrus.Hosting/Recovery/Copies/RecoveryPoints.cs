@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Bcs;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
@@ -6,6 +7,7 @@ using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Recovery;
+using Walrus.Storage.Commits;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
@@ -14,14 +16,19 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// The journal position that a recovery copy must reach to be up to date. Empty blocks at the end of the journal are not needed.
 /// </param>
 /// <param name="Timestamp">The time at which the point was taken, on the monotonic clock.</param>
-/// <param name="Names">The log of changes to S3's catalog, or null to leave the catalog in each copy unchanged.</param>
+/// <param name="Names">The log of changes to S3's catalog as it was last read, or null to leave each copy's catalog unchanged.</param>
 /// <param name="IsComplete">True if S3's catalog was read, or if there is no catalog to copy.</param>
 /// <param name="Disks">The server's record of its disks, as JSON.</param>
 internal sealed record RecoveryPoint(
-    LedgerPlace Place, long NeededPosition, long Timestamp, (NameLog Log, NameLogEnd End)? Names, bool IsComplete, string? Disks)
+    LedgerPlace Place, long NeededPosition, long Timestamp, (NameLog Log, CopiedNames Copied)? Names, bool IsComplete, string? Disks)
 {
-    /// <summary>The version of S3's catalog at the end of the log.</summary>
-    public CatalogVersion? NamesVersion { get; init; }
+    /// <summary>Identifies the state. Points that differ only in empty blocks have the same stamp.</summary>
+    public CommitStamp Stamp { get; init; }
+
+    public DateTimeOffset Time { get; init; }
+
+    public CopyMark ToMark(byte[]? founding) =>
+        new(Place.Position, BcsFormat.ToBytes(Place.Head), Time, Names?.Copied, Disks, founding) { Stamp = Stamp };
 }
 
 /// <summary>Captures the server's state for the recovery copies. Only one call may run at a time.</summary>
@@ -33,7 +40,9 @@ internal sealed class RecoveryPoints(
     private readonly TimeProvider _time = parts.Clock.Underlying;
     private RecoveryPoint? _last;
     private long? _failingSince;
-    private bool _hadNames;
+
+    // The catalog as it was last read. Later points keep it, because their checkpoints replace the records that had it.
+    private (NameLog Log, CopiedNames Copied)? _names;
 
     /// <summary>The reason why S3's catalog cannot be copied, or null.</summary>
     public string? NamesFailure { get; private set; }
@@ -51,34 +60,41 @@ internal sealed class RecoveryPoints(
     /// </summary>
     public async Task<RecoveryPoint?> TakeAsync(CancellationToken cancellationToken)
     {
-        long timestamp = _time.GetTimestamp();
+        (long timestamp, DateTimeOffset time) = (_time.GetTimestamp(), _time.GetUtcNow());
         LedgerPlace place = LedgerPlace.Of(replica);
-        NameLog? log = null;
         try
         {
-            // The last changes must reach the copies even if the data folder was deleted. The log is encrypted.
-            string folder = Directory.Exists(options.DataFolder) ? options.DataFolder : Path.GetTempPath();
             if (HasNames)
-                (place, log) = await Steps.TakeAsync(folder, FindMaxLogGrowth(folder), cancellationToken);
+                place = await TakeNamesAsync(time, cancellationToken);
             (NamesFailure, _failingSince) = (null, null);
-            _hadNames |= log is not null;
         }
         catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
         {
             NamesFailure = $"S3's names cannot be copied. {ex.Message}";
             // S3's catalog cannot be read, so wait a while before copying the ledger without it. The saved catalog might refer to blobs
             // that S3 has since deleted. There is no such risk if the catalog has been unavailable since startup.
-            bool mayDelete = _hadNames || ex is not S3Exception;
+            bool mayDelete = _names is not null || ex is not S3Exception;
             if (mayDelete && _time.GetElapsedTime(_failingSince ??= timestamp) < limits.Patience)
                 return null;
         }
 
         long needed = _last is { } last && await IsIdleAsync(last.Place, place, cancellationToken) ? last.NeededPosition : place.Position;
         string? record = options.IsCluster ? null : parts.Disks?.DescribeForRecovery();
-        return _last = new RecoveryPoint(place, needed, timestamp, log is null ? null : (log, log.End), NamesFailure is null, record)
-        {
-            NamesVersion = log is null ? null : Steps.Version,
-        };
+        CommitStamp stamp = _last?.Stamp ?? new CommitStamp(Guid.CreateVersion7(time), Sequence: 0);
+        if ((needed, record, _names?.Copied.End) != (_last?.NeededPosition, _last?.Disks, _last?.Names?.Copied.End))
+            stamp = stamp.Next();
+        if (_names is ({ } log, { } copied) && NamesFailure is null)
+            _names = (log, copied with { Stamp = stamp });
+        return _last = new RecoveryPoint(place, needed, timestamp, _names, NamesFailure is null, record) { Stamp = stamp, Time = time };
+    }
+
+    private async Task<LedgerPlace> TakeNamesAsync(DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        // The last changes must reach the copies even if the data folder was deleted. The log is encrypted.
+        string folder = Directory.Exists(options.DataFolder) ? options.DataFolder : Path.GetTempPath();
+        (LedgerPlace place, NameLog log) = await Steps.TakeAsync(folder, FindMaxLogGrowth(folder), cancellationToken);
+        _names = (log, new CopiedNames(log.End, place.Position, time) { Version = Steps.Version });
+        return place;
     }
 
     /// <summary>

@@ -3,6 +3,7 @@ using Walrus.Hosting.Options;
 using Walrus.S3.Recovery;
 using Walrus.Storage;
 using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Commits;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
@@ -10,17 +11,36 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Reads and verifies a recovery copy, up to the end position in its <c>CopyMark</c>. Writes nothing, so the disk may be read-only.
+/// Reads and verifies a recovery copy: its files up to the checkpoint, and then the changes in its commit log. Writes nothing, so the disk
+/// may be read-only.
 /// </summary>
-internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
+internal sealed class StoredCopy(IStorageDevice device, CopyMark checkpoint, List<CopyChange> changes)
 {
     private const int BufferBytes = 1 << 20;
 
-    public CopyMark Mark => mark;
+    /// <summary>Where the copy's files end.</summary>
+    public CopyMark Checkpoint => checkpoint;
+
+    /// <summary>Where the copy ends, including its commit log.</summary>
+    public CopyMark Mark { get; } = changes.Aggregate(
+        checkpoint, static (last, next) => next.Mark with { Names = next.Mark.Names ?? last.Names, Disks = next.Mark.Disks ?? last.Disks });
 
     public string Folder => device.Location;
 
     public LocalLedgerSnapshots Snapshots { get; } = new(device);
+
+    /// <summary>Opens the copy in a folder. Returns null if its mark is missing or damaged.</summary>
+    /// <param name="warn">Receives a warning if the commit log cannot be read to its end.</param>
+    public static async Task<StoredCopy?> OpenAsync(IStorageDevice device, Action<string> warn, CancellationToken cancellationToken)
+    {
+        if (await CopyMark.ReadAsync(device, cancellationToken) is not { } checkpoint)
+            return null;
+
+        List<byte[]> payloads = checkpoint.Stamp == default ? [] : await CommitFiles.ReadAsync(
+            device, checkpoint.Stamp, failure => warn($"The commit log in {device.Location} cannot be read. {failure.Message}"),
+            cancellationToken);
+        return new StoredCopy(device, checkpoint, payloads.ConvertAll(payload => CopyChange.Parse(payload, device.Location)));
+    }
 
     /// <summary>Finds the recovery copies on the configured disks. The copy with the longest journal comes first.</summary>
     /// <param name="warn">Receives a warning for each copy that cannot be read.</param>
@@ -31,9 +51,8 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
         {
             try
             {
-                LocalDevice files = new(folder.Copy);
-                if (await CopyMark.ReadAsync(files, cancellationToken) is { } found)
-                    copies.Add(new StoredCopy(files, found));
+                if (await OpenAsync(new LocalDevice(folder.Copy), warn, cancellationToken) is { } found)
+                    copies.Add(found);
                 else
                     warn($"The recovery copy in {folder.Copy} is unfinished or damaged.");
             }
@@ -43,7 +62,7 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
             }
         }
 
-        return [.. copies.OrderByDescending(static copy => (copy.Mark.Position, copy.Mark.Time))];
+        return [.. copies.OrderByDescending(static copy => (copy.Mark.Position, copy.Mark.Stamp, copy.Mark.Time))];
     }
 
     /// <summary>Reads a whole journal, and returns the recovery copies that are ahead of it or diverge from it.</summary>
@@ -61,14 +80,23 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
         return copies.FindAll(copy => copy.Mark.Position > length || unseen.Contains(copy.Mark.Head));
     }
 
-    public string Describe() => $"the recovery copy in {Folder}, which ends at block {mark.Head.Height} on {mark.Time:u}";
+    public string Describe() => $"the recovery copy in {Folder}, which ends at block {Mark.Head.Height} on {Mark.Time:u}";
 
     /// <exception cref="JournalCorruptedException">A record is damaged or missing.</exception>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadJournalAsync(long from = 0, bool isUncached = false)
     {
         await using LocalLedgerJournal journal = new(device);
-        await foreach (JournalRecord record in journal.ReadAsync(from, mark.Position, isUncached, CancellationToken.None))
+        await foreach (JournalRecord record in journal.ReadAsync(from, checkpoint.Position, isUncached, CancellationToken.None))
             yield return record.Bytes;
+
+        // The first change may repeat empty blocks that the checkpoint already has.
+        long position = Math.Max(from, checkpoint.Position);
+        foreach (CopyChange change in changes.Where(change => change.Mark.Position > position))
+        {
+            foreach (ReadOnlyMemory<byte> record in change.Records.TakeLast((int)(change.Mark.Position - position)))
+                yield return record;
+            position = change.Mark.Position;
+        }
     }
 
     /// <summary>
@@ -77,26 +105,39 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark mark)
     /// <exception cref="InvalidDataException">The log is damaged.</exception>
     public async Task ReadNamesAsync(Func<ReadOnlyMemory<byte>, ValueTask> receive, CancellationToken cancellationToken)
     {
-        if (mark.Names is not { End: NameLogEnd end })
+        if (Mark.Names is not { End: NameLogEnd end })
             return;
-        using UncachedFile file = new(device.Open(CopiedNames.FileOf(end), FileAccess.Read));
-        byte[] buffer = new byte[Math.Min(BufferBytes, end.Length)];
-        uint checksum = 0;
-        for (long offset = 0; offset < end.Length; offset += buffer.Length)
-        {
-            Memory<byte> piece = buffer.AsMemory(0, (int)Math.Min(buffer.Length, end.Length - offset));
-            piece = piece[..await file.ReadAsync(offset, piece, cancellationToken)];
-            checksum = Checksum.Of(piece.Span, checksum);
-            await receive(piece);
-        }
 
+        uint checksum = 0;
+        if (checkpoint.Names?.End is { } saved && saved.Log == end.Log)
+            await ReadNamesFileAsync(saved, ReceiveAsync, cancellationToken);
+        foreach (CopyChange change in changes.Where(change => change.Mark.Names?.End.Log == end.Log))
+            await ReceiveAsync(change.Names);
         if (checksum != end.Checksum)
-            throw new InvalidDataException($"{Path.Combine(Folder, file.Name)} does not match its checksum.");
+            throw new InvalidDataException($"{Path.Combine(Folder, CopiedNames.FileOf(end))} does not match its checksum.");
+
+        ValueTask ReceiveAsync(ReadOnlyMemory<byte> piece)
+        {
+            checksum = Checksum.Of(piece.Span, checksum);
+            return receive(piece);
+        }
     }
 
     public async Task<List<SavedHandover>> ReadHandoversAsync(CancellationToken cancellationToken)
     {
         await using LocalCheckpointStore store = new(device);
         return await SavedHandover.ReadAllAsync(store, cancellationToken);
+    }
+
+    private async Task ReadNamesFileAsync(
+        NameLogEnd end, Func<ReadOnlyMemory<byte>, ValueTask> receive, CancellationToken cancellationToken)
+    {
+        using UncachedFile file = new(device.Open(CopiedNames.FileOf(end), FileAccess.Read));
+        byte[] buffer = new byte[Math.Min(BufferBytes, end.Length)];
+        for (long offset = 0; offset < end.Length; offset += buffer.Length)
+        {
+            Memory<byte> piece = buffer.AsMemory(0, (int)Math.Min(buffer.Length, end.Length - offset));
+            await receive(piece[..await file.ReadAsync(offset, piece, cancellationToken)]);
+        }
     }
 }

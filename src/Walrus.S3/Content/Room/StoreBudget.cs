@@ -1,7 +1,9 @@
 using Walrus.Core.Parameters;
 using Walrus.Grains.Health;
+using Walrus.Grains.Ledger;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
+using Walrus.Storage.Journals;
 
 namespace Walrus.S3.Content.Room;
 
@@ -15,8 +17,12 @@ namespace Walrus.S3.Content.Room;
 /// keep all data for 14 more days.
 /// </remarks>
 internal sealed class StoreBudget(
-    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, LockTerms terms, DiskRoom disks, SpaceMeter meter)
+    S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, LockTerms terms, DiskRoom disks, SpaceMeter meter,
+    ICommitLog? commits = null)
 {
+    /// <summary>Where lone files wait in the database, a bucket with this many waiting bytes is packed at once.</summary>
+    public const long EarlyPackBytes = 12 << 20;
+
     public static readonly TimeSpan FundedTime = TimeSpan.FromDays(14);
 
     // Fractions of the network's capacity:
@@ -28,13 +34,18 @@ internal sealed class StoreBudget(
     // The approximate size of a small file's rows, in the database and in a snapshot.
     private const long RowBytes = 256;
 
+    // Snapshots and each new log of the names repeat the waiting files, and requests wait for that log.
+    private const long MaxBytesForLoneFiles = 64 << 20;
+
     private static readonly StorePlan Uploading = new(StorePurpose.Upload);
 
     private readonly Lock _lock = new();
     private readonly HashSet<Claim> _claims = [];
+    private readonly AppendSignal _packIsDue = new();
     private volatile Backlog _backlog = Backlog.None;
     private volatile Demand? _refused;
     private long _unitsInFlight, _inlineBytesInFlight, _claimedBytes, _claimedDiskBytes;
+    private int _mediumFilesInFlight;
     private double _lastRoomOnDisks;
     private long _bytesPerEntry = RowBytes;
 
@@ -91,6 +102,9 @@ internal sealed class StoreBudget(
     /// <summary>An estimate of the space that a snapshot of the whole catalog needs.</summary>
     public Demand FullSnapshot =>
         DemandOfFiles(_backlog.Entries * _bytesPerEntry + _backlog.Usage.PendingBytes, new StorePlan(StorePurpose.Snapshot));
+
+    /// <summary>Completes when an upload next leaves at least <see cref="EarlyPackBytes"/> waiting in the database.</summary>
+    public Task NextFullPack => _packIsDue.Next;
 
     private bool IsMeasured => !ReferenceEquals(_backlog, Backlog.None);
 
@@ -272,11 +286,11 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>Admits or rejects an upload of the given length. Dispose the result when the upload has finished.</summary>
-    public async Task<Admission> AdmitAsync(long length, StorePlan plan)
+    public async Task<Admission> AdmitAsync(long length, StorePlan plan, bool isBucketPublic)
     {
         if (!IsMeasured)
             await MeasureAsync();
-        Admission admission = Add(length, plan);
+        Admission admission = Add(length, plan, isBucketPublic);
         try
         {
             await RequireRenewalFundsAsync(CostOfReserve, newUnits: 0);
@@ -311,23 +325,31 @@ internal sealed class StoreBudget(
         ulong.CreateSaturating((UInt128)BalanceFor(FundedTime, newUnits) + cost),
         $"a store must leave enough to keep all objects for {FundedTime.Days} days");
 
-    private Admission Add(long length, StorePlan plan)
+    private Admission Add(long length, StorePlan plan, bool isBucketPublic)
     {
         lock (_lock)
         {
-            bool isInline = length <= setup.Settings.InlineBytes && CanWaitInDatabase(length);
+            bool isSmall = length <= setup.Settings.InlineBytes;
+            bool isPrivate = !isBucketPublic && plan is { IsEncrypted: true, LockedEpoch: null };
+            bool isMedium = !isSmall && isPrivate && length <= S3Settings.MaxInlineBytes;
+            bool isInline = (isSmall || (isMedium && CanWaitAlone())) && CanWaitInDatabase(length);
+            _mediumFilesInFlight += isMedium ? 1 : 0;
 
             // A locked object needs an extra blob, which records the lock. Count its cost now, while the upload can still be refused. Once
             // the lock is set, it cannot be undone.
             // A locked balanced blob is also registered a second time.
             long body = isInline ? 0 : sizes.UnitsFor(length, plan.Encoding);
             long units = plan.LockedEpoch is null ? body : (plan.Encoding == BucketEncoding.Balanced ? 2 : 1) * body + sizes.UnitsFor(0);
-            Admission admission = new(this, isInline ? length : 0, isInline, units);
+            Admission admission = new(this, isInline ? length : 0, isInline, units) { IsMedium = isMedium };
             _unitsInFlight += units;
             _inlineBytesInFlight += admission.InlineBytes;
             return admission;
         }
     }
+
+    /// <summary>Files that arrive together share a blob and its certificate, which costs less than keeping them in the database.</summary>
+    private bool CanWaitAlone() => setup.Settings.InlinesLoneFiles && _mediumFilesInFlight == 0 && commits is { IsCurrent: true }
+        && _backlog.Usage.PendingBytes < MaxBytesForLoneFiles;
 
     private bool CanWaitInDatabase(long length) =>
         _backlog.Usage.PendingBytes + _backlog.Usage.PendingFiles * RowBytes < setup.MaxPendingBytes
@@ -360,6 +382,8 @@ internal sealed class StoreBudget(
     {
         lock (_lock)
             _backlog = _backlog.Add(upload, sizes);
+        if (setup.Settings.InlinesLoneFiles && upload.PendingFiles > 0 && _backlog.Usage.PendingBytes >= EarlyPackBytes)
+            _packIsDue.Set();
     }
 
     /// <summary>
@@ -367,6 +391,9 @@ internal sealed class StoreBudget(
     /// </summary>
     internal sealed record Admission(StoreBudget Budget, long InlineBytes, bool IsInline, long Units) : IDisposable
     {
+        /// <summary>Whether the file is one that may wait in the database only if it arrives alone.</summary>
+        public bool IsMedium { get; init; }
+
         public void CountAsStored() =>
             Budget.Count(IsInline ? new(PendingFiles: Math.Min(InlineBytes, 1), PendingBytes: InlineBytes) : new(Units: Units));
 
@@ -376,6 +403,7 @@ internal sealed class StoreBudget(
             {
                 Budget._unitsInFlight -= Units;
                 Budget._inlineBytesInFlight -= InlineBytes;
+                Budget._mediumFilesInFlight -= IsMedium ? 1 : 0;
             }
         }
     }

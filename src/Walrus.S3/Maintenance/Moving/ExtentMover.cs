@@ -54,7 +54,7 @@ internal sealed class ExtentMover(
     }
 
     /// <summary>Moves small files from the database to the network, and returns their number.</summary>
-    public async Task<int> PackAsync(long bucket, List<ExtentSummary> pending, CancellationToken cancellationToken)
+    public async Task<int> PackAsync(long bucket, List<ExtentSummary> pending, bool prefersPack, CancellationToken cancellationToken)
     {
         if (pending is [] || await pause.FindCauseAsync(cancellationToken) is not null)
             return 0;
@@ -62,7 +62,7 @@ internal sealed class ExtentMover(
         await budget.MeasureAsync();
         StorePlan plan = new(StorePurpose.Packing, ChooseEncoding(await catalog.QueryAsync(BucketEncodings.ReadAsync), bucket))
         {
-            MakesPack = AvoidsQuilts && pending.All(static file => file.IsEncrypted),
+            MakesPack = (AvoidsQuilts || (prefersPack && catalog.IsUpgraded)) && pending.All(static file => file.IsEncrypted),
         };
         IEnumerable<ExtentSummary> sorted = plan.MakesPack ? pending : pending.OrderBy(static file => file.Length);
         foreach (List<ExtentSummary> group in sizes.Group(sorted, static file => file.Length, plan, budget.PackBytes(plan.Encoding)))
@@ -155,7 +155,7 @@ internal sealed class ExtentMover(
         plan = plan with { IsEncrypted = download.Extents.All(IsEncrypted) };
         Placement[] placements = await writer.StoreAsync(download.Contents, plan, cancellationToken);
         foreach ((Extent, Placement)[] copies in download.Extents.Zip(placements).Chunk(FilesPerWrite))
-            await catalog.WriteAsync(db => SwitchAsync(db, bucket, copies, plan), cancellationToken);
+            await catalog.WriteManyAsync(db => SwitchAsync(db, bucket, copies, plan), cancellationToken);
 
         // The new blob is unused if all its files were deleted or moved during the copy. Allow its deletion without the usual grace period,
         // because the next move may need its space.

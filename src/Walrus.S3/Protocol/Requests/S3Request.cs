@@ -5,6 +5,7 @@ using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
+using Walrus.Grains.Ledger;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
@@ -146,6 +147,16 @@ internal sealed class S3Request
     public Deletions Deletions { get; set; } = null!;
 
     public CopySource? Source { get; set; }
+
+    /// <summary>The commit log that must have this request's changes before the client hears of success, or null.</summary>
+    public ICommitLog? Commits { private get; set; }
+
+    /// <summary>Waits for <see cref="Commits"/>. Call this after the last change. Further calls do not wait.</summary>
+    public Task WaitForCopiesAsync()
+    {
+        (ICommitLog? commits, Commits) = (Commits, null);
+        return commits?.WaitAsync() ?? Task.CompletedTask;
+    }
 
     public string? Header(string name) => Http.Request.Headers.TryGetValue(name, out StringValues values) ? values.ToString() : null;
 

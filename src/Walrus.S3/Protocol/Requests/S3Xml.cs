@@ -52,9 +52,13 @@ internal static class S3Xml
     public static XElement User(string name, string user) => Element(name, Field("ID", user), Field("DisplayName", user));
 
     public static Task AnswerAsync(this S3Request request, string root, params object?[] content) =>
-        WriteAsync(request.Http, Element(root, content));
+        request.AnswerAsync(Element(root, content));
 
-    public static Task AnswerAsync(this S3Request request, XElement root) => WriteAsync(request.Http, root);
+    public static async Task AnswerAsync(this S3Request request, XElement root)
+    {
+        await request.WaitForCopiesAsync();
+        await WriteAsync(request.Http, root);
+    }
 
     /// <summary>
     /// Waits for a long operation. As on Amazon S3, the response starts early with 200 and is kept alive with whitespace. Its body may
@@ -75,7 +79,10 @@ internal static class S3Xml
         }
     }
 
-    public static bool IsKeptAlive(HttpContext http) => http.Response.HasStarted && http.Items.ContainsKey(Declaration);
+    /// <summary>Whether the response begins before the operation has ended, so that its status says nothing.</summary>
+    public static bool StartsEarly(HttpContext http) => http.Items.ContainsKey(Declaration);
+
+    public static bool IsKeptAlive(HttpContext http) => http.Response.HasStarted && StartsEarly(http);
 
     public static Task WriteErrorAsync(HttpContext http, S3Exception error) => WriteAsync(http, new XElement(
         "Error",

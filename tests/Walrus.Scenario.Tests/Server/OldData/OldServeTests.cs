@@ -66,6 +66,28 @@ public sealed class OldServeTests
         await server.StopAsync();
     }
 
+    /// <summary>The start finds the journals of the old copies writable, but dies before it has written any mark.</summary>
+    [Theory]
+    [InlineData("v8")]
+    public async Task A_served_server_is_rebuilt_from_its_old_copies_after_a_first_start_that_was_killed(string version)
+    {
+        using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Served);
+        SimulatedDisks disks = PlugInDisks(network);
+        await RelocateAsync(network, disks);
+        RecoveryHardware hardware = new(disks);
+        hardware.FailWrites(static path => path.Contains("mark-", StringComparison.Ordinal));
+        await using (await HostedServer.ServeAsync(new ServeRequest(Disks: [], Options(network, ServerPorts.Find())), hardware))
+            await Until("every copy was about to get its mark", () => hardware.Faults >= Disks);
+        Directory.Delete(network.Data, recursive: true);
+
+        (await RecoveryChecks.RunAsync(["restore", "--from-disks", "--data", network.Data, .. SimulatedDisks.Option(disks.All)]))
+            .Succeeded();
+        await using HostedServer server = await ServeAsync(network, disks);
+
+        await AssertServesAsync(network, server.Gateway);
+        await server.StopAsync();
+    }
+
     /// <summary>Mounts a file system for each disk, which needs root. Only separate devices get recovery copies.</summary>
     internal static async Task RecordAsync(ReleasedPrograms release, string output)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Hosting.Recovery;
@@ -8,7 +7,7 @@ using Walrus.Support.Stores;
 namespace Walrus.Server.Tests.Recovery;
 
 /// <summary>
-/// Tests that a killed server can be rebuilt from its disks, and loses at most the last five seconds of changes. The server runs in
+/// Tests that a killed server can be rebuilt from its disks, and loses no change that it has acknowledged. The server runs in
 /// production mode, in its own process and on real file systems.
 /// </summary>
 [Needs(Tool.Root, Tool.Ext4)]
@@ -30,8 +29,8 @@ public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposab
     ];
 
     [Theory]
-    [InlineData(4, 1)]
-    [InlineData(10, 3)]
+    [InlineData(4, 2)]
+    [InlineData(10, 5)]
     public async Task A_server_without_a_backup_is_rebuilt_from_its_remaining_disks(int disks, int destroyed)
     {
         for (int number = 0; number < disks; number++)
@@ -66,7 +65,7 @@ public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposab
     private Task<NetworkStatusBody> WaitUntilProtectedAsync(ServerProcessHandle server) => server.Gateway.WaitForAsync(
         "the nodes are whole and more than half of the disks have a current copy",
         status => status.IsSettled() && status.Processes[0].Recovery is { State: RecoveryBody.Ready } recovery
-            && recovery.Copies == Math.Max(4, _disks.Count / 2 + 1));
+            && recovery.Copies == Math.Max(4, _disks.Count / 2 + 2));
 
     private async Task KillUnderLoadAsync(S3Users users)
     {
@@ -75,28 +74,27 @@ public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposab
         await users.PutBothSizesAsync("first");
         await WaitUntilProtectedAsync(server);
         await users.ChangeSettingsAsync();
-        TimeSpan end = users.OldestAge + 2 * RecoveryLimits.PromisedLag;
+        int enough = Random.Shared.Next(60, 160);
         Task load = Task.WhenAll(Enumerable.Range(0, 3).Select(user => LoadAsync(users, user)));
-        await Until("the load has run for ten seconds", () => load.IsCompleted || (users.OldestAge > end && users.Count > 30));
-
+        await Until("the load has run for a while", () => load.IsCompleted || users.Count > enough);
         _isKilled = true;
-        long killed = Stopwatch.GetTimestamp();
         await server.KillAsync();
         await load;
-        users.ForgetLast(RecoveryLimits.PromisedLag, killed);
         output.WriteLine($"{users.Count} objects must survive or stay deleted.");
     }
 
     private async Task LoadAsync(S3Users users, int user)
     {
-        using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(200));
         try
         {
-            for (int round = 0; await pace.WaitForNextTickAsync(); round++)
+            // Only one user stores large objects, because the disks are small.
+            for (int round = 0; ; round++)
             {
-                await users.PutBothSizesAsync($"{user}-{round}");
+                await users.PutAsync($"{user}-{round}", user == 0 ? S3Users.Large : S3Users.Small);
                 if (round % 2 == 1)
-                    await users.DeleteAsync($"{user}-{round - 1}-{(user == 0 ? "large" : "small")}");
+                    await users.DeleteAsync($"{user}-{round - 1}");
+                if (user == 1)
+                    await users.ChangeKeyAndLockAsync($"key-{round}");
             }
         }
         catch (Exception ex) when (_isKilled && ConnectionFailure.IsBroken(ex))

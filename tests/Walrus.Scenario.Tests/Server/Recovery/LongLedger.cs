@@ -57,7 +57,10 @@ internal sealed class LongLedger : IAsyncDisposable
                 StoreBlobs();
 
             Walrus.Grains.Ledger.LedgerPlace place = new(await AppendAsync(), Machine.Head.Header, Machine.Epoch);
-            RecoveryPoint point = new(place, place.Position, _source.Time.GetTimestamp(), Names: null, IsComplete: true, Disks: null);
+            RecoveryPoint point = new(place, place.Position, _source.Time.GetTimestamp(), Names: null, IsComplete: true, Disks: null)
+            {
+                Time = _source.Time.GetUtcNow(),
+            };
             await copy.WriteAsync(point, static () => { }, CancellationToken.None);
             await state.UpdateAsync(copy.Mark!, CancellationToken.None);
         }

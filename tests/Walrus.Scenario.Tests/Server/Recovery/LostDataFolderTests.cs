@@ -128,9 +128,10 @@ public sealed class LostDataFolderTests : IAsyncDisposable
     {
         await _site.FoundAsync();
         await _site.Services.WaitForCopiesAsync(4);
-        _site.Hardware.FailWrites(static path => path.Contains("mark-", StringComparison.Ordinal));
+        _site.Hardware.FailWrites(
+            static path => path.Contains("mark-", StringComparison.Ordinal) || path.Contains("commits-", StringComparison.Ordinal));
         await _site.Users.PutAsync("unmarked", S3Users.Large);
-        await Until("every copy has records beyond its mark", () => _site.Hardware.Faults >= 8);
+        await Until("every copy has records beyond its mark", () => _site.Hardware.Faults >= 12);
         await _site.CrashAsync();
         _site.LoseDataFolder();
         _site.Users.Forget("unmarked");

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using System.Text;
 using System.Xml.Linq;
@@ -8,7 +7,7 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Server.Tests.Recovery;
 
-/// <summary>Sends S3 requests to a server, and records which changes the server acknowledged and when.</summary>
+/// <summary>Sends S3 requests to a server, and records which changes the server acknowledged.</summary>
 internal sealed class S3Users(string data) : IDisposable
 {
     public const string Bucket = "confidential";
@@ -19,13 +18,13 @@ internal sealed class S3Users(string data) : IDisposable
         """{"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:PutObject","Resource":"arn:aws:s3:::vault/closed"}}""";
 
     private readonly SocketsHttpHandler _connections = new();
-    private readonly ConcurrentDictionary<string, (byte[]? Content, long Acknowledged)> _objects = [];
+    private readonly ConcurrentDictionary<string, byte[]?> _objects = [];
     private (S3KeyBody Key, string[] Versions)? _settings;
+    private readonly ConcurrentDictionary<string, string> _keyNames = [];
+    private readonly ConcurrentDictionary<string, bool> _held = [];
     private int _seed;
 
     public int Count => _objects.Count;
-
-    public TimeSpan OldestAge => _objects.Values.Select(static known => Stopwatch.GetElapsedTime(known.Acknowledged)).Max();
 
     public S3Client Management => new(_connections, Url, Root["AWS_ACCESS_KEY_ID"], Root["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
 
@@ -40,7 +39,7 @@ internal sealed class S3Users(string data) : IDisposable
         byte[] content = Bytes.Random(Interlocked.Increment(ref _seed), length);
         Forget(key);
         await RequireAsync(HttpMethod.Put, $"/{Bucket}/{key}", content);
-        _objects[key] = (content, Stopwatch.GetTimestamp());
+        _objects[key] = content;
     }
 
     public async Task PutBothSizesAsync(string prefix)
@@ -53,13 +52,14 @@ internal sealed class S3Users(string data) : IDisposable
     {
         Forget(key);
         await RequireAsync(HttpMethod.Delete, $"/{Bucket}/{key}");
-        _objects[key] = (null, Stopwatch.GetTimestamp());
+        _objects[key] = null;
     }
 
     /// <summary>Creates two versions of an object, a lock, a policy and an access key.</summary>
     public async Task ChangeSettingsAsync()
     {
         await RequireAsync(HttpMethod.Put, "/vault", headers: new() { ["x-amz-bucket-object-lock-enabled"] = "true" });
+        await RequireAsync(HttpMethod.Put, "/held", headers: new() { ["x-amz-bucket-object-lock-enabled"] = "true" });
         await RequireAsync(HttpMethod.Put, "/vault/deed", [1]);
         await RequireAsync(HttpMethod.Put, "/vault/deed", [2], new()
         {
@@ -71,18 +71,19 @@ internal sealed class S3Users(string data) : IDisposable
         _settings = (key, await ListVersionsAsync());
     }
 
+    /// <summary>Creates a key and renames it, and puts a legal hold on a new object. Call <c>ChangeSettingsAsync</c> first.</summary>
+    public async Task ChangeKeyAndLockAsync(string name)
+    {
+        S3KeyBody key = await Management.CreateKeyAsync(new($"new-{name}"), CancellationToken.None);
+        await RequireAsync(HttpMethod.Patch, $"/_walrus/keys/{key.AccessKey}", Encoding.UTF8.GetBytes($$"""{"name":"{{name}}"}"""));
+        _keyNames[key.AccessKey] = name;
+        await RequireAsync(HttpMethod.Put, $"/held/{name}", [1]);
+        await RequireAsync(HttpMethod.Put, $"/held/{name}?legal-hold=", [.. "<LegalHold><Status>ON</Status></LegalHold>"u8]);
+        _held[name] = true;
+    }
+
     /// <summary>Excludes an object from later verification.</summary>
     public void Forget(string key) => _objects.TryRemove(key, out _);
-
-    /// <summary>
-    /// Excludes objects from verification if they changed less than <c>span</c> before <c>moment</c>, which is a <c>Stopwatch</c>
-    /// timestamp.
-    /// </summary>
-    public void ForgetLast(TimeSpan span, long moment)
-    {
-        foreach ((string key, _) in _objects.Where(known => Stopwatch.GetElapsedTime(known.Value.Acknowledged, moment) <= span))
-            Forget(key);
-    }
 
     public async Task<HttpStatusCode> FindAsync(string key) => (await SendAsync(HttpMethod.Get, $"/{Bucket}/{key}")).Status;
 
@@ -90,7 +91,7 @@ internal sealed class S3Users(string data) : IDisposable
     public async Task VerifyAsync()
     {
         await Until("S3 serves requests", async () => await FindAsync("any") != HttpStatusCode.ServiceUnavailable);
-        foreach ((string key, (byte[]? content, _)) in _objects)
+        foreach ((string key, byte[]? content) in _objects)
         {
             if (content is null)
                 Assert.Equal((key, HttpStatusCode.NotFound), (key, await FindAsync(key)));
@@ -100,6 +101,10 @@ internal sealed class S3Users(string data) : IDisposable
 
         if (_settings is not ({ } accessKey, { } versions))
             return;
+        var keys = (await Management.ListKeysAsync(CancellationToken.None)).ToDictionary(static key => key.AccessKey);
+        Assert.All(_keyNames, renamed => Assert.Equal(renamed.Value, keys.GetValueOrDefault(renamed.Key)?.Name));
+        foreach (string name in _held.Keys)
+            Assert.Contains(">ON<", Encoding.UTF8.GetString(await RequireAsync(HttpMethod.Get, $"/held/{name}?legal-hold=")));
         Assert.Equal(versions, await ListVersionsAsync());
         Assert.Equal([1], await RequireAsync(HttpMethod.Get, $"/vault/deed?versionId={versions[1]}"));
         Assert.Equal([2], (await SendAsync(HttpMethod.Get, "/vault/deed", key: accessKey)).Body);

@@ -1,0 +1,115 @@
+using Walrus.Storage.Commits;
+using Walrus.Storage.Devices;
+using Walrus.Storage.Tests.Devices;
+using Walrus.Support.Stores;
+
+namespace Walrus.Storage.Tests.Commits;
+
+public sealed class CommitFilesTests
+{
+    private const int SmallFile = 6 * CommitRecord.PageBytes;
+
+    private static readonly Guid Generation = new("01890000-0000-7000-8000-000000000001");
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Acknowledged_records_survive_a_power_failure_while_the_files_are_reused()
+    {
+        RecordingDevice device = new();
+        List<(int Changes, long Checkpoint, long Acknowledged)> history = [(0, 0, 0)];
+        using CommitFiles files = new(device, static _ => { }, SmallFile);
+        for (Random plan = new(1); history[^1] is (_, var checkpoint, < 40 and var last);)
+        {
+            CommitRecord[] batch = [.. Enumerable.Range(1, plan.Next(1, 3)).Select(index => Record(last + index))];
+            bool isWritten = await files.TryAppendAsync(batch, checkpoint);
+            history.Add(isWritten ? (device.Count, checkpoint, batch[^1].Sequence) : (device.Count, last - plan.Next(2), last));
+        }
+
+        Assert.True(history[^1].Checkpoint > 20, "The files were reused.");
+        for (int seed = 0; seed < 300; seed++)
+        {
+            Random random = new(seed);
+            int changes = random.Next(device.Count + 1);
+            (_, long checkpoint, long acknowledged) = history.Last(step => step.Changes <= changes);
+
+            List<byte[]> read = await ReadAsync(device.AfterPowerCut(changes, random), checkpoint);
+
+            Assert.True(checkpoint + read.Count >= acknowledged, $"Seed {seed}: {read.Count} records follow {checkpoint}.");
+            Assert.Equal(Enumerable.Range(1, read.Count).Select(index => PayloadOf(checkpoint + index)), read);
+        }
+    }
+
+    [Fact]
+    public async Task Once_the_files_have_grown_an_append_is_one_write_and_one_sync()
+    {
+        MemoryDevice disk = new();
+        List<DeviceOperationKind> calls = [];
+        long grown = 0;
+        using CommitFiles files = new(new FaultyDevice(disk, Count), bytes => grown += bytes);
+        await AppendAsync(files, first: 1, last: 200, lag: 10);
+        (long before, _) = (grown, calls.RemoveAll(static _ => true));
+
+        await AppendAsync(files, first: 201, last: 1200, lag: 10);
+
+        Assert.Equal([new(DeviceOperationKind.Write, 1000), new(DeviceOperationKind.Sync, 1000)], calls.CountBy(static kind => kind));
+        Assert.Equal((before, before), (grown, disk.List().Sum(name => disk.Read(name).Length)));
+
+        DeviceFault Count(DeviceOperation call)
+        {
+            calls.Add(call.Kind);
+            return default;
+        }
+    }
+
+    [Fact]
+    public async Task Reading_ends_before_a_damaged_record_unless_the_checkpoint_has_it()
+    {
+        MemoryDevice disk = new();
+        using (CommitFiles files = new(disk, static _ => { }))
+            await AppendAsync(files, first: 1, last: 5, lag: 5);
+        byte[] bytes = disk.Read("commits-0");
+        bytes[Record(1).Length + Record(2).Length + CommitRecord.HeaderBytes] ^= 1;
+        disk.Replace("commits-0", bytes);
+
+        Assert.Equal([PayloadOf(1), PayloadOf(2)], await ReadAsync(disk, checkpoint: 0));
+        Assert.Equal([PayloadOf(4), PayloadOf(5)], await ReadAsync(disk, checkpoint: 3));
+    }
+
+    [Fact]
+    public async Task Records_of_another_run_are_not_read()
+    {
+        MemoryDevice disk = new();
+        using (CommitFiles files = new(disk, static _ => { }))
+            await AppendAsync(files, first: 1, last: 5, lag: 5);
+
+        Assert.Empty(await CommitFiles.ReadAsync(disk, new CommitStamp(Guid.AllBitsSet, 1), static failure => throw failure, Cancel));
+    }
+
+    [Fact]
+    public async Task A_file_that_cannot_be_read_is_reported()
+    {
+        MemoryDevice disk = new();
+        using (CommitFiles files = new(disk, static _ => { }))
+            await AppendAsync(files, first: 1, last: 3, lag: 3);
+        FaultyDevice failing = new(disk, static call => call.Offset >= Record(1).Length ? new DeviceFault(DeviceFaultKind.Error) : default);
+        List<IOException> failures = [];
+
+        Assert.Equal([PayloadOf(1)], await CommitFiles.ReadAsync(failing, new CommitStamp(Generation, 0), failures.Add, Cancel));
+        Assert.Single(failures);
+    }
+
+    private static byte[] PayloadOf(long sequence) => Bytes.Random((int)sequence, 1 + (int)(sequence * 1777 % 6000));
+
+    private static CommitRecord Record(long sequence) => new(new CommitStamp(Generation, sequence), [PayloadOf(sequence)]);
+
+    private static Task<List<byte[]>> ReadAsync(IStorageDevice disk, long checkpoint) =>
+        CommitFiles.ReadAsync(disk, new CommitStamp(Generation, checkpoint), static failure => throw failure, Cancel);
+
+    /// <param name="lag">The number of records by which the checkpoint is behind.</param>
+    private static async Task AppendAsync(CommitFiles files, long first, long last, long lag)
+    {
+        for (long sequence = first; sequence <= last; sequence++)
+            Assert.True(await files.TryAppendAsync([Record(sequence)], Math.Max(0, sequence - lag)));
+    }
+}
