@@ -20,7 +20,7 @@ internal readonly record struct ServerCost(TimeSpan Wall, TimeSpan Cpu)
 /// </summary>
 internal sealed class ServerUnderTest : IAsyncDisposable
 {
-    /// <summary>Among the further arguments, this makes the server run as <c>walrus serve</c>. The program must be the command.</summary>
+    /// <summary>Among the further arguments, this makes the server run as <c>walrus serve</c>.</summary>
     public const string Serve = "serve";
 
     // The timeout is long, because the first start of an aged network imports millions of blobs.

@@ -32,7 +32,7 @@ internal sealed record S3BenchmarkOptions
 
     public string Server { get; private init; } = Path.Combine(AppContext.BaseDirectory, "Walrus.Server.dll");
 
-    /// <summary>A folder with a mounted file system for each disk. <see cref="Server"/> must then be the command <c>walrus</c>.</summary>
+    /// <summary>A folder with a mounted file system for each disk of <c>walrus serve</c>, or null for a development server.</summary>
     public string? Disks { get; init; }
 
     public int SteadySeconds { get; private init; } = 600;
