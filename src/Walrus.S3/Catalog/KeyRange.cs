@@ -56,6 +56,14 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
         ) merged ORDER BY key LIMIT $4
         """;
 
+    // The first key of each common prefix, and each key that has none, among objects and old versions.
+    private static readonly string VersionSkipScan = $"""
+        WITH RECURSIVE walk (key) AS (
+            SELECT {FirstVersionedKey("$2")}
+            UNION ALL SELECT {FirstVersionedKey("next_key(walk.key, $5, $6)")} FROM walk WHERE walk.key IS NOT NULL)
+        SELECT key FROM walk WHERE key IS NOT NULL LIMIT $4
+        """;
+
     private const string NextUpload =
         $"SELECT {UploadTable.Columns} FROM upload WHERE bucket = $1 AND (key, token) > ($2, $3) AND key < $4 ORDER BY key, token LIMIT 1";
 
@@ -89,6 +97,14 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
 
     public static byte[] After(string marker, bool isPrefix) => [.. marker.ToUtf8(), isPrefix ? Ceiling : (byte)0];
 
+    private static string FirstVersionedKey(string start) => $"""
+        (SELECT found FROM (
+            SELECT (SELECT n.key FROM object n WHERE n.bucket = $1 AND n.key >= {start} AND n.key < $3 ORDER BY n.key LIMIT 1) AS found
+            UNION ALL
+            SELECT (SELECT v.key FROM object_version v WHERE v.bucket = $1 AND v.key >= {start} AND v.key < $3 ORDER BY v.key LIMIT 1)
+        ) firsts WHERE found IS NOT NULL ORDER BY found LIMIT 1)
+        """;
+
     private static byte[] Max(byte[] left, byte[] right) => left.AsSpan().SequenceCompareTo(right) > 0 ? left : right;
 
     public Task<List<ObjectSummary>> ListObjectsAsync(SqlSession db, byte[] start, int limit) => delimiter.Length == 0
@@ -107,8 +123,8 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
     }
 
     /// <summary>
-    /// Lists versions, with one row for each common prefix. Only a few rows are read after a common prefix, because another may follow
-    /// soon.
+    /// Lists versions, with one row for each common prefix, of which only the key has a meaning. Only a few rows are read after a common
+    /// prefix, because another may follow soon.
     /// </summary>
     public async Task<List<ObjectSummary>> ListVersionsAsync(SqlSession db, VersionPosition start, int limit)
     {
@@ -122,7 +138,7 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
                 break;
 
             string? common = CommonPrefixOf(found[^1].Key);
-            start = common is null ? VersionPosition.After(found[^1]) : new VersionPosition(After(common, isPrefix: true));
+            start = common is null ? VersionPosition.After(found[^1]) : await AddPrefixesAsync(db, rows, common, limit);
             batch = common is null ? Math.Min(2 * batch, limit) : FewRows;
         }
 
@@ -155,6 +171,25 @@ internal sealed class KeyRange(Bucket bucket, string prefix, string delimiter)
 
     public (string Key, string Token) MarkerOf(MultipartUpload upload) =>
         CommonPrefixOf(upload.Key) is { } common ? (common, "") : (upload.Key, upload.Token);
+
+    /// <summary>Adds the common prefixes that directly follow one, with a seek for each. Returns the position behind the last.</summary>
+    private async Task<VersionPosition> AddPrefixesAsync(SqlSession db, List<ObjectSummary> rows, string last, int limit)
+    {
+        for (int batch = 2; rows.Count < limit; batch *= 4)
+        {
+            List<string> keys = await db.QueryAsync(
+                VersionSkipScan, static row => row.GetKey(0), bucket.Id, After(last, isPrefix: true), End,
+                Math.Min(batch, limit - rows.Count), _prefix.Length, _delimiter);
+            string[] prefixes = [.. keys.Select(CommonPrefixOf).TakeWhile(static common => common is not null)!];
+            ObjectSummary any = rows[^1];
+            rows.AddRange(prefixes.Select(common => any with { Key = common }));
+            last = prefixes.LastOrDefault(last);
+            if (prefixes.Length < batch)
+                break;
+        }
+
+        return new VersionPosition(After(last, isPrefix: true));
+    }
 
     private static ObjectSummary ReadSummary(DbDataReader row) => Summaries.Read(row);
 }
