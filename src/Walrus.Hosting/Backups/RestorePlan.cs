@@ -17,6 +17,9 @@ internal sealed record RestorePlan(string Source, DateTimeOffset Time, bool Rest
     /// <summary>How the archive differs from S3's current names, or null if the two cannot be compared.</summary>
     public CatalogDifference? Difference { get; init; }
 
+    /// <summary>Whether the source is the newest recovery copy, and was kept with a commit log.</summary>
+    public bool HasCommitLog { get; init; }
+
     /// <summary>The time of the recovery copies on the disks, if they are newer than the archive.</summary>
     public DateTimeOffset? NewerOnDisks { get; init; }
 
@@ -44,6 +47,12 @@ internal sealed record RestorePlan(string Source, DateTimeOffset Time, bool Rest
 
     private IEnumerable<string> DescribeObjects()
     {
+        if (HasCommitLog)
+        {
+            yield return "That includes every change that S3 has acknowledged, unless the disks were not keeping up or too many are gone.";
+            yield break;
+        }
+
         if (Difference is not { } difference)
         {
             yield return "It cannot tell which objects and access keys have changed since then, because it has no names to compare. "

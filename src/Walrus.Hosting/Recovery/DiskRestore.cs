@@ -70,7 +70,10 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
     // The names cannot be compared, because those of the copy build on a snapshot that only a running server can read.
     protected override Task<RestorePlan> PlanAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken) =>
         Task.FromResult(
-            new RestorePlan("the disks' recovery copy", Mark.Time, parts.HasFlag(BackupParts.Ledger), parts.HasFlag(BackupParts.Names)));
+            new RestorePlan("the disks' recovery copy", Mark.Time, parts.HasFlag(BackupParts.Ledger), parts.HasFlag(BackupParts.Names))
+            {
+                HasCommitLog = copies is { PassedOver: [], Names.Mark.Names.Stamp.Sequence: > 0 } && !Request.DiscardsNewer,
+            });
 
     /// <summary>
     /// Saves the S3 catalog changes from the recovery copy in a file, which the server imports at its next start. The changes cannot be

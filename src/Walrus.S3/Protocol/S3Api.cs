@@ -93,7 +93,7 @@ internal sealed partial class S3Api(
         // Kestrel sends no 100 Continue for an empty body.
         if (request.Http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false)
             CloseIfExpecting(request.Http);
-        if (commits is not null && operation.NeedsCatalog && request.Http.Request.Method is not ("GET" or "HEAD"))
+        if (commits is not null && request.Http.Request.Method is not ("GET" or "HEAD" or "OPTIONS"))
             DelaySuccess(request);
         await operation.RunAsync(request);
         await request.WaitForCopiesAsync();

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Walrus.Grains.Ledger;
 using Walrus.Storage;
 
@@ -8,19 +9,24 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// next recovery point. Each copy appends that point's record to its log. Decision 0066 explains the design.
 /// </summary>
 /// <remarks>Any thread may wait. <see cref="RecoveryCopies"/> makes all other calls, one at a time.</remarks>
-internal sealed class CommitLog(CopySource source) : ICommitLog
+internal sealed partial class CommitLog(CopySource source, ILogger<CommitLog> logger) : ICommitLog
 {
     private const long Unknown = long.MaxValue;
 
+    // Falling behind this often is a problem, even if the disks catch up soon each time.
+    private const int RepeatedStalls = 3;
+    private static readonly TimeSpan StallMemory = TimeSpan.FromMinutes(1);
+
     private readonly Lock _lock = new();
     private readonly List<Batch> _batches = [];
+    private readonly Queue<long> _stalls = [];
     private volatile Quorum? _quorum;
     private volatile bool _isBehind;
     private Batch? _open;
 
     // The first point with the current sequence number. Later ones only add empty blocks.
     private RecoveryPoint? _recorded;
-    private long _previousCheckpoint = Unknown;
+    private long _previousCheckpoint = Unknown, _unprotected;
 
     /// <summary>The disks that hold a copy, and the number of them that must have a change.</summary>
     private sealed record Quorum(DiskCopy[] Copies, int Needed)
@@ -41,13 +47,25 @@ internal sealed class CommitLog(CopySource source) : ICommitLog
 
     public bool IsCurrent => !_isBehind && _quorum is { Durable: > 0 };
 
-    /// <summary>Whether requests are answered without waiting, because too few copies have responded.</summary>
-    public bool IsBehind => _isBehind;
+    /// <summary>Whether requests are answered without waiting, now or again and again, because too few copies respond.</summary>
+    public bool HasWindow
+    {
+        get
+        {
+            lock (_lock)
+                return _isBehind || (_stalls.Count == RepeatedStalls && source.Time.GetElapsedTime(_stalls.Peek()) < StallMemory);
+        }
+    }
 
     public async Task WaitAsync()
     {
-        if (_isBehind || _quorum is { Needed: 0 })
+        if (_quorum is { Needed: 0 })
             return;
+        if (_isBehind)
+        {
+            Interlocked.Increment(ref _unprotected);
+            return;
+        }
 
         Task copied = Join();
         await copied.WaitAsync(source.Limits.CommitWait, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -89,7 +107,12 @@ internal sealed class CommitLog(CopySource source) : ICommitLog
     {
         lock (_lock)
         {
-            _isBehind &= _quorum is { Needed: > 0 } quorum && quorum.Durable < _previousCheckpoint;
+            if (_isBehind && !(_quorum is { Needed: > 0 } quorum && quorum.Durable < _previousCheckpoint))
+            {
+                _isBehind = false;
+                LogCaughtUp(Interlocked.Exchange(ref _unprotected, 0));
+            }
+
             _previousCheckpoint = checkpoint is { IsComplete: true } ? checkpoint.Stamp.Sequence : Unknown;
         }
     }
@@ -124,6 +147,14 @@ internal sealed class CommitLog(CopySource source) : ICommitLog
     {
         lock (_lock)
         {
+            if (!_isBehind)
+            {
+                LogBehind();
+                _stalls.Enqueue(source.Time.GetTimestamp());
+                if (_stalls.Count > RepeatedStalls)
+                    _stalls.Dequeue();
+            }
+
             (_isBehind, _previousCheckpoint) = (true, Unknown);
             _batches.RemoveAll(static batch => batch.TrySetResult());
         }
@@ -148,4 +179,10 @@ internal sealed class CommitLog(CopySource source) : ICommitLog
 
         _recorded = point;
     }
+
+    [LoggerMessage(1, LogLevel.Information, "Too few disks have responded, so requests no longer wait for the commit log.")]
+    private partial void LogBehind();
+
+    [LoggerMessage(2, LogLevel.Information, "The commit log has caught up. Further requests that did not wait for it: {Requests}.")]
+    private partial void LogCaughtUp(long requests);
 }

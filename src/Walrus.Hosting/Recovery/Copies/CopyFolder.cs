@@ -18,24 +18,24 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     /// <exception cref="InvalidDataException">The copy is ahead of the ledger, or diverges from it.</exception>
     public async Task<CopyWriter> OpenAsync(CancellationToken cancellationToken)
     {
-        CopyMark? mark = await ReadOwnMarkAsync(cancellationToken);
+        StoredCopy? found = await FindOwnAsync(cancellationToken);
         IStorageDevice device = disk.Open(Folder.Copy);
         try
         {
-            if (await TryContinueAsync(device, mark, cancellationToken) is { } writer)
+            if (await TryContinueAsync(device, found, cancellationToken) is { } writer)
                 return writer;
-            if (mark is null)
+            if (found is null)
                 SetAside();
             else
-                await JournalTruncation.TruncateAsync(device, mark.Position, cancellationToken);
+                await JournalTruncation.TruncateAsync(device, found.Checkpoint.Position, cancellationToken);
         }
         catch (JournalCorruptedException ex) when (ex.File.StartsWith(device.Location, StringComparison.Ordinal))
         {
             SetAsideDamaged(ex.Message);
-            mark = null;
+            found = null;
         }
 
-        return await TryContinueAsync(disk.Open(Folder.Copy), mark, cancellationToken)
+        return await TryContinueAsync(disk.Open(Folder.Copy), found, cancellationToken)
             ?? throw new InvalidDataException($"The journal in {Folder.Copy} does not match its mark. Move that folder aside.");
     }
 
@@ -60,17 +60,17 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     /// <summary>Removes a copy that is no longer needed. It is renamed first, so that a crash cannot leave half a copy.</summary>
     public async Task RemoveAsync(CancellationToken cancellationToken)
     {
-        await ReadOwnMarkAsync(cancellationToken);
+        await FindOwnAsync(cancellationToken);
         DeleteDamaged();
         Move(Folder.Damaged);
         DeleteDamaged();
     }
 
     /// <summary>
-    /// Returns the checkpoint of the recovery copy, or null if there is no copy. Throws if the copy has blocks that the ledger lacks.
+    /// Returns the recovery copy, or null if there is none. Throws if the copy has blocks that the ledger lacks.
     /// However, if the operator has chosen to discard such a copy, moves it aside and returns null.
     /// </summary>
-    private async Task<CopyMark?> ReadOwnMarkAsync(CancellationToken cancellationToken)
+    private async Task<StoredCopy?> FindOwnAsync(CancellationToken cancellationToken)
     {
         IStorageDevice device = disk.Open(Folder.Copy);
         if (await StoredCopy.OpenAsync(device, failure => LogUnreadable(logger, failure), cancellationToken) is not { } copy)
@@ -79,7 +79,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         CopyMark mark = copy.Mark;
         bool hasDiscardedNames = mark.Names is { } names && source.Discarded.Contains(DiscardedCopies.EntryFor(names));
         if (!hasDiscardedNames && await mark.IsPartOfAsync(source.Journal, cancellationToken))
-            return copy.Checkpoint;
+            return copy;
         if (!hasDiscardedNames && !source.Discarded.Contains(DiscardedCopies.EntryFor(mark)))
             throw new InvalidDataException($"{Folder.Copy} has blocks that the ledger lacks. If they are not needed, move it aside.");
         SetAside();
@@ -87,8 +87,9 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     }
 
     /// <summary>Opens the recovery copy for appending. Returns null if a crash has left it with records that the ledger lacks.</summary>
-    private async Task<CopyWriter?> TryContinueAsync(IStorageDevice device, CopyMark? mark, CancellationToken cancellationToken)
+    private async Task<CopyWriter?> TryContinueAsync(IStorageDevice device, StoredCopy? found, CancellationToken cancellationToken)
     {
+        CopyMark? mark = found?.Checkpoint;
         LocalLedgerJournal journal = new(device);
         CopyWriter? writer = null;
         try
@@ -97,7 +98,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
             if (head < mark?.Position)
                 throw new JournalCorruptedException(device.Location, 0, $"it has only {head} of {mark.Position} records");
             if (head == 0 || await IsPrefixAsync(journal, head, cancellationToken))
-                writer = new CopyWriter(disk, device, journal, mark, source);
+                writer = new CopyWriter(disk, device, journal, found, source);
             return writer;
         }
         finally

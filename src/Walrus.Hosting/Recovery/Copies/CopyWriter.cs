@@ -12,17 +12,21 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// records where they end, and is updated only after the new data is synced, so a crash leaves the previous state intact. After a failure,
 /// the copy must be opened again.
 /// </summary>
-internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, LocalLedgerJournal journal, CopyMark? mark, CopySource source)
-    : IAsyncDisposable
+/// <param name="found">What the disk had when the copy was opened, or null for a new copy.</param>
+internal sealed class CopyWriter(
+    RecoveryDisk disk, IStorageDevice device, LocalLedgerJournal journal, StoredCopy? found, CopySource source) : IAsyncDisposable
 {
     // Write and sync in small batches, so that uploads to the same disk never wait for a large flush.
     private const int BatchBytes = 4 << 20, BatchRecords = 2000, BufferBytes = 256 << 10;
 
     private readonly ILedgerBookmark _markFile = CopyMark.FileOn(device);
 
+    // The copy as it was found, until a checkpoint has replaced its commit log.
+    private StoredCopy? _found = found;
+
     public IStorageDevice Device => device;
 
-    public CopyMark? Mark { get; private set; } = mark;
+    public CopyMark? Mark { get; private set; } = found?.Checkpoint;
 
     /// <summary>Updates the recovery copy to the given state of the server. Writes nothing if the only changes are empty blocks.</summary>
     /// <param name="progress">Called after each batch of records.</param>
@@ -42,10 +46,10 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
         if (point.Names is ({ } log, { } copied))
             await CopyNamesAsync(log, copied.End, cancellationToken);
 
-        CopiedNames? before = Mark?.Names, names = point.Names?.Copied ?? before;
+        CopiedNames? before = Mark?.Names, names = point.Names?.Copied ?? await KeepLoggedNamesAsync();
         CopyMark next = point.ToMark(source.Founding) with { Names = names };
         await _markFile.WriteAsync(next.ToBytes(), cancellationToken);
-        Mark = next;
+        (Mark, _found) = (next, null);
         if (before?.End.Log != names?.End.Log)
             DeleteUnmarkedLogs();
     }
@@ -117,6 +121,29 @@ internal sealed class CopyWriter(RecoveryDisk disk, IStorageDevice device, Local
 
         await file.SyncAsync();
         return copied;
+    }
+
+    /// <summary>
+    /// Moves the names that only the commit log has into the copy's files, and returns where they end. The next mark ends that log, and if
+    /// the server cannot read its catalog, no other place has them.
+    /// </summary>
+    private async Task<CopiedNames?> KeepLoggedNamesAsync()
+    {
+        if (_found is not { Mark.Names: { } logged } || logged.End == Mark!.Names?.End)
+            return Mark?.Names;
+
+        ReadOnlyMemory<byte>[] pieces = [.. _found.ListLoggedNames()];
+        long start = logged.End.Length - pieces.Sum(static piece => piece.Length);
+        disk.RequireRoom(logged.End.Length - start, mayUseReserve: true);
+        if (start == 0)
+            DeleteUnmarkedLogs();
+
+        string name = CopiedNames.FileOf(logged.End);
+        using IStorageFile file = start == 0 ? device.Create(name) : OpenLog(name);
+        await file.WriteAsync(start, pieces);
+        await file.SyncAsync();
+        device.SyncNames();
+        return logged;
     }
 
     private IStorageFile OpenLog(string name)

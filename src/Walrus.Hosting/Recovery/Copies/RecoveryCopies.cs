@@ -265,7 +265,7 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         ? $"No disk has a current recovery copy, so take a backup. {_points.NamesFailure ?? ExplainTrouble()}".TrimEnd()
         : null;
 
-    private string? ExplainWindow() => _commits!.IsBehind && IsPromised
+    private string? ExplainWindow() => _commits!.HasWindow && IsPromised
         ? ("Too few disks keep up with the commit log, so the latest changes would be lost with the data folder. "
             + (_points.NamesFailure ?? ExplainTrouble())).TrimEnd()
         : null;

@@ -111,8 +111,8 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark checkpoint, Lis
         uint checksum = 0;
         if (checkpoint.Names?.End is { } saved && saved.Log == end.Log)
             await ReadNamesFileAsync(saved, ReceiveAsync, cancellationToken);
-        foreach (CopyChange change in changes.Where(change => change.Mark.Names?.End.Log == end.Log))
-            await ReceiveAsync(change.Names);
+        foreach (ReadOnlyMemory<byte> piece in ListLoggedNames())
+            await ReceiveAsync(piece);
         if (checksum != end.Checksum)
             throw new InvalidDataException($"{Path.Combine(Folder, CopiedNames.FileOf(end))} does not match its checksum.");
 
@@ -122,6 +122,10 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark checkpoint, Lis
             return receive(piece);
         }
     }
+
+    /// <summary>Lists the last pieces of the catalog's log, which only the commit log has.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> ListLoggedNames() =>
+        from change in changes where change.Mark.Names?.End.Log == Mark.Names?.End.Log select change.Names;
 
     public async Task<List<SavedHandover>> ReadHandoversAsync(CancellationToken cancellationToken)
     {

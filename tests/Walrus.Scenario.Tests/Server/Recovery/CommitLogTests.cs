@@ -7,6 +7,7 @@ using Walrus.Hosting.Recovery.Copies;
 using Walrus.S3;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Server.Tests.Disks;
+using Walrus.Storage.Devices;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
@@ -155,6 +156,55 @@ public sealed class CommitLogTests : IAsyncDisposable
 
         Assert.Contains("S3's database lacks changes of the recovery copy", await _site.RefusalAsync(), StringComparison.Ordinal);
         await _site.RecoverAsync("--replace");
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_start_that_cannot_read_the_names_keeps_those_of_the_log(bool isAfterRestore, bool takesSnapshot)
+    {
+        await FoundWithoutCheckpointsAsync();
+        if (takesSnapshot)
+            await _site.Services.GetRequiredService<CatalogSnapshots>().TakeAsync(CancellationToken.None);
+        await _site.Users.PutAsync("second", S3Users.Small);
+        await _site.Users.DeleteAsync("first-small");
+        await _site.CrashAsync();
+        string names = Path.Combine(_site.Data, "s3");
+        Directory.Delete(isAfterRestore ? _site.Data : names, recursive: true);
+        if (isAfterRestore)
+        {
+            (await _site.RunAsync("restore", "--from-disks")).Succeeded();
+            await File.WriteAllTextAsync(Path.Combine(names, "recovered-names"), "This keeps the start from loading the names.");
+        }
+
+        CopyMark?[] before = await ReadMarksAsync();
+        await _site.RestartAsync();
+        await Until("every copy has a new mark", async () =>
+            (await ReadMarksAsync()).Zip(before).All(static marks => marks.First?.Stamp.Generation != marks.Second!.Stamp.Generation));
+        await _site.CrashAsync();
+        _site.LoseDataFolder();
+
+        await _site.RecoverAsync();
+
+        Task<CopyMark?[]> ReadMarksAsync() => Task.WhenAll(
+            _site.Disks.Select(static disk => CopyMark.ReadAsync(new LocalDevice(RecoverySite.FolderOn(disk).Copy), default)));
+    }
+
+    [Fact]
+    public async Task Stalls_that_repeat_are_a_problem_although_the_disks_catch_up_each_time()
+    {
+        _site.Limits = _site.Limits with { CommitWait = TimeSpan.FromMilliseconds(200) };
+        await _site.FoundAsync();
+
+        await Until("the window is reported while the log is current", async () =>
+        {
+            HangCopies(0, 1);
+            await _site.Users.PutAsync("stalled", S3Users.Small);
+            _site.Hardware.Repair();
+            await Until("the disks have caught up", () => Commits.IsCurrent);
+            return Commits.HasWindow && Commits.IsCurrent;
+        });
     }
 
     private void HangCopies(params int[] disks) =>
