@@ -114,5 +114,5 @@ public sealed class LoneFileTests : IAsyncDisposable
     }
 
     private async Task<bool> IsWaitingAsync(string bucket, string key) =>
-        !(await _users.Management.GetPlacementAsync(bucket, key, CancellationToken.None)).BlobIds.Any();
+        (await _users.Management.GetPlacementAsync(bucket, key, CancellationToken.None)).BlobIds is [];
 }
