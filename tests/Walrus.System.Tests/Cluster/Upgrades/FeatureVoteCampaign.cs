@@ -44,8 +44,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
                 Assert.Contains(Operators[3].Name, await Operators[0].RunAsync($"! {command} 2>&1"), StringComparison.Ordinal);
 
             await UpgradeAsync(Operators[3]);
-            if (ListVotesFor(release) is not [])
-                await VoteAsync(release);
+            await VoteAsync(release);
         }
         finally
         {
@@ -77,7 +76,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     }
 
     /// <summary>Returns the commands that enable the rules that are missing from a network founded with the given release.</summary>
-    private static string[] ListVotesFor(string release) => release switch { Release10 => [Propose, Adopt], Release12 => [Adopt], _ => [] };
+    private static string[] ListVotesFor(string release) => release == Release10 ? [Propose, Adopt] : [Adopt];
 
     private async Task UpgradeAsync(OperatorHost each)
     {
@@ -114,7 +113,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
             await VoteForOpenNetworkAsync();
         await Operators[0].RunAsync(Adopt);
         await Task.WhenAll(Operators.Skip(1).Take(2).Select(static each => each.RunAsync(Adopt)));
-        int features = release == Release10 ? 7 : 3;
+        int features = release switch { Release10 => 8, Release12 => 4, _ => 1 };
         await _network.UntilAsync("the features are on", async () =>
             (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == features);
         await UntilFeesAsync();
