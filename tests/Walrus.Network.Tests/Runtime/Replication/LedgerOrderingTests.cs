@@ -101,8 +101,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
         _journal.BeforeAppend = static () => Task.CompletedTask;
         await first.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         LedgerSequencer second = first;
-        while (second == first)
-            second = await ReadyAsync(ordering);
+        await Until("the orderer has restarted", async () => (second = await ReadyAsync(ordering)) != first);
         Assert.Null((await second.SubmitAsync(Pay(nonce: 0))).Refusal);
     }
 
