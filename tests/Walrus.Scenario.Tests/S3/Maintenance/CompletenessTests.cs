@@ -70,8 +70,8 @@ public sealed class CompletenessTests(Networks networks)
         Assert.Equal(
             [
                 "blob_usage", "change", "event_feed", "held_usage", "listened_bucket", "migration", "object_usage", "progress",
-                "replaced_blob", "space_usage", "state", "usage_stamp", "version_usage", "webhook_backlog", "webhook_error",
-                "webhook_event",
+                "replaced_blob", "space_usage", "state", "usage_stamp", "version_usage", "waiting_usage", "webhook_backlog",
+                "webhook_error", "webhook_event",
             ],
             tables.Except(CatalogSchema.SavedTables.Select(static saved => saved.Table)).Order());
     }
