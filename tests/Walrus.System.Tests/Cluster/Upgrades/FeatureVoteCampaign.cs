@@ -106,17 +106,25 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     private async Task VoteAsync(string release)
     {
-        // A proposal expires at the end of its epoch, so wait for a new epoch to begin.
-        var epoch = (await Operators[0].Ledger.GetInfoAsync()).Epoch;
-        await _network.UntilAsync("an epoch has begun", async () => (await Operators[0].Ledger.GetInfoAsync()).Epoch != epoch);
+        // A proposal expires at the end of its epoch, so vote when one begins, and again in the next if that took too long.
+        await UntilNextEpochAsync();
         if (release == Release10)
             await VoteForOpenNetworkAsync();
-        await Operators[0].RunAsync(Adopt);
-        await Task.WhenAll(Operators.Skip(1).Take(2).Select(static each => each.RunAsync(Adopt)));
         int features = release switch { Release10 => 8, Release12 => 4, _ => 1 };
         await _network.UntilAsync("the features are on", async () =>
-            (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == features);
+        {
+            await Operators[0].RunAsync($"{Adopt} || true");
+            await Task.WhenAll(Operators.Skip(1).Take(2).Select(static each => each.RunAsync($"{Adopt} || true")));
+            await UntilNextEpochAsync();
+            return (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == features;
+        });
         await UntilFeesAsync();
+    }
+
+    private async Task UntilNextEpochAsync()
+    {
+        var epoch = (await Operators[0].Ledger.GetInfoAsync()).Epoch;
+        await _network.UntilAsync("an epoch has begun", async () => (await Operators[0].Ledger.GetInfoAsync()).Epoch != epoch);
     }
 
     private async Task VoteForOpenNetworkAsync()
