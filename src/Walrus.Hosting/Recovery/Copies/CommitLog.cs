@@ -180,9 +180,9 @@ internal sealed partial class CommitLog(CopySource source, ILogger<CommitLog> lo
         _recorded = point;
     }
 
-    [LoggerMessage(1, LogLevel.Information, "Too few disks have responded, so requests no longer wait for the commit log.")]
+    [LoggerMessage(1, LogLevel.Warning, "Too few disks have responded, so requests no longer wait for the commit log.")]
     private partial void LogBehind();
 
-    [LoggerMessage(2, LogLevel.Information, "The commit log has caught up. Further requests that did not wait for it: {Requests}.")]
+    [LoggerMessage(2, LogLevel.Warning, "The commit log has caught up. Further requests that did not wait for it: {Requests}.")]
     private partial void LogCaughtUp(long requests);
 }

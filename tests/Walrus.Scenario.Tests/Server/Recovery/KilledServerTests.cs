@@ -1,5 +1,6 @@
 using Walrus.Client.Http;
 using Walrus.Client.Json;
+using Walrus.Client.S3;
 using Walrus.Hosting.Recovery;
 using Walrus.Server.Tests.Disks;
 using Walrus.Support.Stores;
@@ -76,12 +77,22 @@ public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposab
         await users.ChangeSettingsAsync();
         int enough = Random.Shared.Next(60, 160);
         Task load = Task.WhenAll(Enumerable.Range(0, 3).Select(user => LoadAsync(users, user)));
-        await Until("the load has run for a while", () => load.IsCompleted || users.Count > enough);
+        await Until("the load has run for a while since the last stall", () =>
+        {
+            // On a busy machine, the server may stop waiting for its disks, and then promises nothing.
+            string? last = server.Output.Concat(server.Errors).LastOrDefault(IsAboutStall);
+            if (last?.Contains("no longer wait", StringComparison.Ordinal) == true)
+                enough = Math.Max(enough, users.Count + 20);
+            return load.IsCompleted || users.Count > enough;
+        });
         _isKilled = true;
         await server.KillAsync();
         await load;
         output.WriteLine($"{users.Count} objects must survive or stay deleted.");
     }
+
+    private static bool IsAboutStall(string line) =>
+        line.Contains("no longer wait", StringComparison.Ordinal) || line.Contains("commit log has caught up", StringComparison.Ordinal);
 
     private async Task LoadAsync(S3Users users, int user)
     {
@@ -97,7 +108,7 @@ public sealed class KilledServerTests(ITestOutputHelper output) : IAsyncDisposab
                     await users.ChangeKeyAndLockAsync($"key-{round}");
             }
         }
-        catch (Exception ex) when (_isKilled && ConnectionFailure.IsBroken(ex))
+        catch (Exception ex) when (_isKilled && (ex is S3ClientException || ConnectionFailure.IsBroken(ex)))
         {
             // Requests are expected to fail once the server has been killed.
         }
