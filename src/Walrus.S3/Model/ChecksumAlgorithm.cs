@@ -158,19 +158,25 @@ internal sealed class Digests(params ChecksumAlgorithm?[] algorithms) : IDisposa
     }
 
     /// <summary>
-    /// Appends bytes. Large inputs are hashed on another thread, because MD5 takes longer than all other work on a request body.
+    /// Appends bytes. The MD5 of large inputs gets another thread to itself, because it takes longer than all other work on a request body.
     /// </summary>
     public Task AppendAsync(ReadOnlySequence<byte> bytes)
     {
-        if (bytes.Length >= MinParallelBytes)
-            return Task.Run(AppendAll);
-        AppendAll();
-        return Task.CompletedTask;
+        Length += bytes.Length;
+        ChecksumAlgorithm.Hasher? parallel = bytes.Length >= MinParallelBytes ? _hashers[ChecksumAlgorithm.Md5] : null;
+        Task hashing = parallel is null ? Task.CompletedTask : Task.Run(() => AppendTo(parallel));
+        foreach (ChecksumAlgorithm.Hasher hasher in _hashers.Values)
+        {
+            if (hasher != parallel)
+                AppendTo(hasher);
+        }
 
-        void AppendAll()
+        return hashing;
+
+        void AppendTo(ChecksumAlgorithm.Hasher hasher)
         {
             foreach (ReadOnlyMemory<byte> segment in bytes)
-                Append(segment.Span);
+                hasher.Append(segment.Span);
         }
     }
 

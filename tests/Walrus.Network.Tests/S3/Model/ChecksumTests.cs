@@ -1,3 +1,4 @@
+using System.Buffers;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
@@ -29,6 +30,19 @@ public sealed class ChecksumTests(Networks networks)
         Assert.Equal(["right"], await bucket.ListAsync());
         Assert.Equal(value, (await bucket.GetAsync("right", "x-amz-checksum-mode: ENABLED")).Headers[header]);
         Assert.DoesNotContain(header, (await bucket.GetAsync("right")).Headers);
+    }
+
+    [Fact]
+    public async Task Short_and_long_pieces_reach_every_checksum_once()
+    {
+        byte[][] pieces = [.. new[] { 3, 300_000, 0, 128 << 10, 70_001 }.Select(static length => TestBucket.Bytes(length))];
+        using Digests digests = new([.. ChecksumAlgorithm.All]);
+
+        foreach (byte[] piece in pieces)
+            await digests.AppendAsync(new ReadOnlySequence<byte>(piece));
+
+        Assert.Equal(pieces.Sum(static piece => piece.Length), digests.Length);
+        Assert.All(ChecksumAlgorithm.All, algorithm => Assert.Equal(algorithm.Hash(pieces), digests.Get(algorithm)));
     }
 
     [Fact]
