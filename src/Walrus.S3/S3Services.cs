@@ -29,7 +29,9 @@ internal static class S3Services
         services.AddSingleton(setup).AddSingleton<S3Metrics>().AddSingleton<AccessKeys>().AddHostedService<DeclaredKeyWarnings>();
 
         services.AddSingleton<UpgradeGate>().AddSingleton<CatalogDatabase>().AddSingleton<ISqlEngine>(
-            _ => setup.PostgresConnection is { } connection ? new PostgresEngine(connection) : new SqliteEngine(setup.Folder));
+            _ => setup.PostgresConnection is { } connection
+                ? new PostgresEngine(connection)
+                : new SqliteEngine(setup.Folder) { HasLongLog = setup.Settings.InlinesLoneFiles });
 
         services.AddSingleton<BlobAccount>().AddSingleton<SpareSpace>().AddSingleton<BlobNetwork>().AddSingleton<StoreBudget>();
         services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>().AddSingleton<Relay>();

@@ -19,6 +19,7 @@ internal sealed partial class SqliteEngine(string folder) : ISqlEngine
     private const string FileSettings = "PRAGMA auto_vacuum = FULL; PRAGMA journal_mode = WAL;";
     private const string Settings =
         "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY";
+    private const string LongLogSettings = "PRAGMA wal_autocheckpoint = 8000; PRAGMA journal_size_limit = 41943040";
 
     private readonly string _file = FileIn(folder);
 
@@ -37,6 +38,12 @@ internal sealed partial class SqliteEngine(string folder) : ISqlEngine
 
     /// <summary>Whether to leave every file as it is. An ordinary connection deletes the write-ahead log when it closes.</summary>
     public bool IsReadOnly { get; init; }
+
+    /// <summary>
+    /// Whether the write-ahead log grows to 32 MB instead of 4. Most files of a stream are then packed before SQLite would copy them from
+    /// the log into the database.
+    /// </summary>
+    public bool HasLongLog { get; init; }
 
     public bool IsRemote => false;
 
@@ -72,6 +79,8 @@ internal sealed partial class SqliteEngine(string folder) : ISqlEngine
         {
             if (idle is null)
                 await session.RunScriptAsync(writes ? FileSettings + Settings : Settings);
+            if (idle is null && writes && HasLongLog)
+                await session.RunScriptAsync(LongLogSettings);
             if (kind != SessionKind.OneQuery)
                 session.Execute(writes ? "BEGIN IMMEDIATE" : "BEGIN");
             if (writes && idle is null && File.Exists($"{_file}-wal"))

@@ -17,7 +17,10 @@ internal sealed class CopyWriter(
     RecoveryDisk disk, IStorageDevice device, LocalLedgerJournal journal, StoredCopy? found, CopySource source) : IAsyncDisposable
 {
     // Write and sync in small batches, so that uploads to the same disk never wait for a large flush.
-    private const int BatchBytes = 4 << 20, BatchRecords = 2000, BufferBytes = 256 << 10;
+    private const int BatchBytes = 4 << 20, BatchRecords = 2000, BufferBytes = 1 << 20;
+
+    // Only a restore needs the names, so long runs of them bypass the page cache.
+    private const int MinUncachedBytes = 256 << 10;
 
     private readonly ILedgerBookmark _markFile = CopyMark.FileOn(device);
 
@@ -109,13 +112,16 @@ internal sealed class CopyWriter(
 
     private static async Task<NameLogEnd> CopyBatchAsync(NameLog log, IStorageFile file, NameLogEnd copied, long end)
     {
-        using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(BufferBytes);
+        using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent((int)Math.Min(BufferBytes, end - copied.Length));
         while (copied.Length < end)
         {
             Memory<byte> piece = buffer.Memory[..(int)Math.Min(BufferBytes, end - copied.Length)];
             if (log.Read(copied.Length, piece.Span) < piece.Length)
                 throw new IOException("The log of S3's names in the data folder is incomplete.");
-            await file.WriteAsync(copied.Length, [piece]);
+            if (piece.Length >= MinUncachedBytes)
+                await file.AppendUncachedAsync(copied.Length, [piece]);
+            else
+                await file.WriteAsync(copied.Length, [piece]);
             copied = new NameLogEnd(copied.Log, copied.Length + piece.Length, Checksum.Of(piece.Span, copied.Checksum));
         }
 
