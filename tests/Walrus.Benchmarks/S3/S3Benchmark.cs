@@ -72,6 +72,10 @@ internal static class S3Benchmark
         try
         {
             await Rows[row](s3);
+
+            // A figure is too good if requests have not waited for the disks.
+            foreach (string line in s3.Server.Log.Split('\n').Where(static line => line.Contains("commit log", StringComparison.Ordinal)))
+                Console.WriteLine(line);
         }
         catch
         {
