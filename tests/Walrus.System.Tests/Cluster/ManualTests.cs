@@ -61,13 +61,14 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         await using AzuriteServer azurite = new();
         ServerPorts ports = ServerPorts.Find();
         PageShell shell = await OpenAsync(ports, new() { ["UseDevelopmentStorage=true"] = await azurite.GetConnectionStringAsync() });
-        shell.Paste(ManualPage.Commands("run/server.md", "Install", "PostgreSQL", "Azure"));
+        shell.Paste(ManualPage.Commands("reference/server.md", "Install", "PostgreSQL", "Azure"));
+        shell.Paste($"systemctl() {{ if [ $1 = stop ]; then kill %1; wait; else Walrus.Server --dev false --data data &\n{Healthy}fi }}\n");
+        shell.Paste("systemctl stop walrus\nsystemctl start walrus\n");
         shell.Paste(ManualPage.Commands("run/backup.md", "Back up"));
         // The restore discards blobs that were stored after the backup.
-        shell.Paste($"kill %1; wait\nWalrus.Server --dev false --data data &\n{Healthy}");
         shell.Paste("echo later > later.txt; curl -fsS -T later.txt http://127.0.0.1:31415/v1/blobs\n");
         shell.Paste(ManualPage.Commands("run/backup.md", "Restore"));
-        shell.Paste(ManualPage.Commands("run/server.md", "Administration"));
+        shell.Paste(ManualPage.Commands("reference/server.md", "Administration"));
         shell.Paste("curl -fsS http://127.0.0.1:31415/v1/blobs/$(walrus blob-id hello.txt --n-shards 301)\nstop\n");
         await shell.RunAsync();
     }
@@ -82,7 +83,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
             .Index().Where(static port => port.Item.Length > 0))
             places[port] = Text(first + index);
         PageShell shell = await OpenAsync(ServerPorts.Find(), places);
-        shell.Paste(ManualPage.Commands("run/server.md", "Install"));
+        shell.Paste(ManualPage.Commands("reference/server.md", "Install"));
         shell.Paste(ManualPage.Commands("reference/key-files.md", "Founding", "Processes", "A node of another cluster"));
         await shell.RunAsync();
     }
