@@ -7,7 +7,9 @@ namespace Walrus.Hosting.Recovery;
 /// <summary>The verified parts that a restore takes from the disks.</summary>
 /// <param name="Names">The copy with the newest intact S3 catalog that matches the chosen ledger. Null if there is none.</param>
 /// <param name="PassedOver">The copies that have a longer journal than the chosen one, but were rejected as damaged.</param>
-internal sealed record SelectedCopies(StoredCopy Ledger, StoredCopy? Names, SavedState State, List<StoredCopy> PassedOver);
+/// <param name="WithNewerNames">The damaged copies whose catalog is newer than the chosen one, even if their journal is not.</param>
+internal sealed record SelectedCopies(
+    StoredCopy Ledger, StoredCopy? Names, SavedState State, List<StoredCopy> PassedOver, List<StoredCopy> WithNewerNames);
 
 /// <summary>Verifies one network's recovery copies, and chooses which ones to restore from. Changes nothing.</summary>
 /// <param name="copies">The copies, the longest first.</param>
@@ -33,11 +35,15 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
             StoredCopy? names = withIntactNames.Except(outside)
                 .Where(static other => other.Mark.Names is not null)
                 .MaxBy(static other => (other.Mark.Names!.Position, other.Mark.Names.Stamp, other.Mark.Names.Time));
-            return new SelectedCopies(copy, names, await FindStateAsync([.. copies.Except(outside)]), outside);
+            List<StoredCopy> newer = [.. copies.Except(withIntactNames).Where(other => IsNewer(other.Mark.Names, names?.Mark.Names))];
+            return new SelectedCopies(copy, names, await FindStateAsync([.. copies.Except(outside)]), outside, newer);
         }
 
         throw Restore.Refuse("Every recovery copy on these disks is damaged. Add the server's other disks, or restore a backup.");
     }
+
+    private static bool IsNewer(CopiedNames? names, CopiedNames? chosen) =>
+        names is { Version: { } version } && names.End != chosen?.End && (chosen?.Version is not { } other || other.IsBefore(version));
 
     private static void RequireSameHistory(StoredCopy chosen, List<StoredCopy> outside)
     {

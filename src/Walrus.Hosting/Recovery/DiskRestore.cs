@@ -81,6 +81,8 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
     /// </summary>
     protected override async Task<long> RestoreNamesAsync(CatalogBackup catalog, bool hasNames, CancellationToken cancellationToken)
     {
+        List<string> discarded = copies.WithNewerNames.ConvertAll(static copy => DiscardedCopies.EntryFor(copy.Mark.Names!));
+        new DiscardedCopies(Options.DataFolder!).Add(discarded);
         if (hasNames)
             Keep(await catalog.MoveAsideAsync(Aside));
         if (HasBucketsKey())
@@ -144,11 +146,22 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
     private bool HasBucketsKey() =>
         Contents.Keys.ContainsKey(BucketsKey) || Options.Seed is not null || File.Exists(Path.Combine(Options.KeysFolder!, BucketsKey));
 
+    // The copies of release 1.4 have no stamp, and promised only that they are recent.
+    private bool HasLaterChanges(StoredCopy copy) =>
+        copy.Mark.Stamp.CompareTo(Mark.Stamp) > 0 || copy.Mark.Time - Mark.Time > RecoveryLimits.PromisedLag;
+
     private async Task RequireNothingNewerAsync(CancellationToken cancellationToken)
     {
         string advice = $"To go back to {Mark.Time:u}, add --discard-newer.";
-        if (copies.PassedOver.Find(copy => copy.Mark.Time - Mark.Time > RecoveryLimits.PromisedLag) is { } damaged)
-            throw Refuse($"There is damage in {damaged.Describe()}, and the intact copies are older. {advice}");
+        if (copies.PassedOver.Find(HasLaterChanges) is { } damaged)
+            throw Refuse($"There is damage in {damaged.Describe()}, and the intact copies are older. Look for other disks. {advice}");
+        if (copies.WithNewerNames is [var withNames, ..])
+        {
+            throw Refuse(
+                $"There is damage in {withNames.Describe()}, and no intact copy has its latest S3 names. Look for other disks. To go back "
+                + "to older names, add --discard-newer.");
+        }
+
         if (LedgerStore.Of(Options) is { } store && await HasLaterTransactionsAsync(store, cancellationToken))
             throw Refuse($"The ledger in {store.Place} has transactions that the copies lack. {advice}");
         if (archive?.Manifest.Ledger is not null && archive.ReadLedger().Where((_, position) => position >= Mark.Position).Any(Changes))

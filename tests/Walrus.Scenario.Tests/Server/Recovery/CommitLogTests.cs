@@ -191,6 +191,32 @@ public sealed class CommitLogTests : IAsyncDisposable
             _site.Disks.Select(static disk => CopyMark.ReadAsync(new LocalDevice(RecoverySite.FolderOn(disk).Copy), default)));
     }
 
+    [Theory]
+    [InlineData("names-*", S3Users.Small)]
+    [InlineData("*.journal", S3Users.Large)]
+    public async Task A_restore_gives_up_a_change_that_only_damaged_copies_have_only_if_told_to(string damagedFiles, int length)
+    {
+        await FoundWithoutCheckpointsAsync();
+        await _site.Services.Job("s3_maintenance").StopAsync(CancellationToken.None);
+        string lagging = RecoverySite.FolderOn(_site.Disks[0]).Copy;
+        TemporaryFolder.Copy(lagging, _site.PathOf("older"));
+        await _site.Users.PutAsync("second", length);
+        await _site.CrashAsync();
+        _site.LoseDataFolder();
+        Directory.Delete(lagging, recursive: true);
+        TemporaryFolder.Copy(_site.PathOf("older"), lagging);
+        _site.Disks[1..].ForEach(disk => RecoverySite.Damage(disk, damagedFiles));
+
+        (await _site.RunAsync("restore", "--from-disks")).WasRefused("There is damage in");
+        (await _site.RunAsync("restore", "--from-disks", "--discard-newer")).Succeeded();
+
+        await _site.RestartAsync();
+        await Until("the names are loaded", async () => await _site.Users.FindAsync("first-small") == HttpStatusCode.OK);
+        await _site.Services.WaitForCopiesAsync(4);
+        Assert.Equal(HttpStatusCode.NotFound, await _site.Users.FindAsync("second"));
+        Assert.Contains(_site.Disks, static disk => Directory.GetDirectories(RecoverySite.FolderOn(disk).Root, "replaced_*") is [_]);
+    }
+
     [Fact]
     public async Task Stalls_that_repeat_are_a_problem_although_the_disks_catch_up_each_time()
     {
