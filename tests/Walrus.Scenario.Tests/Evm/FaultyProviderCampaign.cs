@@ -24,7 +24,7 @@ public sealed class FaultyProviderCampaign
 
     private static readonly (Fault Fault, double Chance)[] Faults =
     [
-        (Fault.ReceiptError, 0.5), (Fault.LostResponse, 0.5), (Fault.LatestLags, 1), (Fault.NullBlock, 0.1), (Fault.ShortLogRanges, 1),
+        (Fault.ReceiptError, 0.5), (Fault.LostResponse, 0.5), (Fault.LatestLags, 1), (Fault.NullBlock, 0.5), (Fault.ShortLogRanges, 1),
         (Fault.RateLimit, 0.05), (Fault.PendingIsLatest, 1), (Fault.NoPendingState, 1),
     ];
 

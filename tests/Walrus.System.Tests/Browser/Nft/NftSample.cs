@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 
 namespace Walrus.Browser.Tests;
 
-/// <summary>Starts the sample with its single command, using a package from this build.</summary>
+/// <summary>Starts the sample with its single command, using packages from this build.</summary>
 public sealed class NftSample : IAsyncLifetime
 {
     private const string Banner = "Open the collection: ", Version = "0.0.0-sample";
@@ -26,10 +26,11 @@ public sealed class NftSample : IAsyncLifetime
         string feed = Path.Combine(_folder.Path, "feed");
         await RunAsync("nuget", "locals", "global-packages", "--list");
         string machineCache = _output.Last(static line => line.Contains(": ", StringComparison.Ordinal)).Split(": ", 2)[1];
-        await RunAsync("pack", "src/Walrus.Aspire.Hosting", "--output", feed, $"-p:PackageVersion={Version}");
+        foreach (string package in new[] { "Core", "Ledger", "Client", "Aspire.Hosting" })
+            await RunAsync("pack", $"src/Walrus.{package}", "--output", feed, $"-p:PackageVersion={Version}");
         await File.WriteAllTextAsync(Path.Combine(feed, "version"), Version);
 
-        // Use a separate package cache, so that the package does not outlive the test.
+        // Use a separate package cache, so that the packages do not outlive the test.
         (_environment["NUGET_PACKAGES"], _environment["NUGET_FALLBACK_PACKAGES"]) = (Path.Combine(_folder.Path, "cache"), machineCache);
         _environment["WalrusFeed"] = feed;
         foreach (string url in new[] { "ASPNETCORE_URLS", "ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL", "ASPIRE_RESOURCE_SERVICE_ENDPOINT_URL" })
