@@ -317,10 +317,18 @@ public static class ActorExtensions
         {
             LedgerReplica replica = provider.GetRequiredService<LedgerReplica>();
             ClusterNodes? cluster = provider.GetService<ISiloStatusOracle>() is null ? null : provider.GetRequiredService<ClusterNodes>();
-            SoleOperator owner = new(replica, cluster, parts.Keys);
-            return new ReadPause(replica, parts.Clock) { Operator = owner };
+            return new SoleOperator(replica, cluster, parts.Keys);
         });
-        services.AddSingleton<ChallengePace>();
+        services.AddSingleton(provider => new ReadPause(provider.GetRequiredService<LedgerReplica>(), parts.Clock)
+        {
+            Operator = provider.GetRequiredService<SoleOperator>(),
+        });
+        services.AddSingleton(static provider =>
+        {
+            ChallengePace pace = ActivatorUtilities.CreateInstance<ChallengePace>(provider);
+            pace.Operator = provider.GetRequiredService<SoleOperator>();
+            return pace;
+        });
         services.AddSingleton<DisputeEvidence>();
         services.AddSingleton<TranscriptGatherer>();
     }

@@ -25,6 +25,8 @@ public sealed class ChallengePace(
     /// <summary>Whether this process is about to open the next round. If so, the clock waits for it without a timeout.</summary>
     internal bool OpensHere { get; set; }
 
+    internal SoleOperator? Operator { get; set; }
+
     /// <summary>Returns the time of the next challenge event after <paramref name="now"/>, or null if there is none.</summary>
     internal DateTimeOffset? FindNext(DateTimeOffset now)
     {
@@ -47,7 +49,7 @@ public sealed class ChallengePace(
             bool[] waiting = await Task.WhenAll(here.Select(node => SettleAsync(node, position))).WaitAsync(cancellationToken);
             _isWaiting = waiting.Any(static isWaiting => isWaiting);
             await replica.CatchUpAsync(cancellationToken);
-            if (replica.OrdersByCommittee)
+            if (replica.OrdersByCommittee || HasOtherOperators())
                 await WaitWhileAsync(AwaitsOthers, AnswerLimit, cancellationToken);
             quiet = ReferenceEquals(ReadChallenge(), before) ? quiet + 1 : 0;
         }
@@ -78,6 +80,10 @@ public sealed class ChallengePace(
             await WaitWhileAsync(HasNonces, OpeningLimit, cancellationToken);
         while (OpensHere && replica.Read(HasNonces));
     }
+
+    /// <summary>Returns whether a node of another operator has taken part in this epoch, and can be expected to answer.</summary>
+    private bool HasOtherOperators() => Operator is { } own && replica.Read(static machine => machine.CurrentCommittee).Members.Any(
+        member => !own.IsOwn(member.Node) && replica.Read(machine => machine.FindNode(member.Node)!.LastSyncDone == machine.Epoch));
 
     /// <summary>
     /// Returns whether the ledger shows that other operators' nodes are still working. Those nodes cannot be queried directly.

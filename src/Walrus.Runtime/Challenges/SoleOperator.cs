@@ -20,7 +20,7 @@ internal sealed class SoleOperator(LedgerReplica replica, ClusterNodes? cluster,
     public bool OwnsCommittee() =>
         replica.Read(static machine => machine.CurrentCommittee).Members.All(member => IsOwn(member.Node));
 
-    private bool IsOwn(ObjectId id)
+    public bool IsOwn(ObjectId id)
     {
         bool wasChecked = _isOwn.TryGetValue(id, out bool isOwn);
         if (isOwn)
