@@ -16,6 +16,9 @@ internal sealed class S3Exception(int status, string code, string message) : Exc
     /// <summary>Whether a write was refused because the storage capacity is used up or the disks are full.</summary>
     public bool IsOutOfRoom { get; set; }
 
+    /// <summary>Whether a compact or balanced blob was refused because too few nodes can store it.</summary>
+    public bool LacksNodes { get; set; }
+
     public static S3Exception InvalidArgument(string message) => new(400, nameof(InvalidArgument), message);
 
     public static S3Exception InvalidValue(string name, string? value, string expected) =>

@@ -44,7 +44,12 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Colu
 
         // A blob that is registered again cannot change its encoding.
         if (blob.Plan.CanWait || blob.Existing is not null)
-            throw S3Exception.ServiceUnavailable($"A {encoding.ToName()} blob could not be stored: {columns.FindFallbackCause(encoding)}");
+        {
+            S3Exception refusal =
+                S3Exception.ServiceUnavailable($"A {encoding.ToName()} blob could not be stored: {columns.FindFallbackCause(encoding)}");
+            refusal.LacksNodes = true;
+            throw refusal;
+        }
 
         // Fall back to the full encoding. Any storage that the failed attempt reserved is reused.
         StorePlan fallback = blob.Plan with { Encoding = BucketEncoding.Full, Grows = blob.Plan.Purpose == StorePurpose.Purge };

@@ -40,7 +40,7 @@ internal sealed class BucketGrain(
     // times.
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
 
-    private readonly Dictionary<string, (int Count, DateTimeOffset RetryAt, string Cause)> _failures = [];
+    private readonly Dictionary<string, (int Count, DateTimeOffset RetryAt, string? Cause)> _failures = [];
     private readonly MovePacer _pacer = new(traffic, clock);
 
     private long Bucket => this.GetPrimaryKeyLong();
@@ -89,7 +89,7 @@ internal sealed class BucketGrain(
     /// <summary>Runs a task and catches its failure, so that it does not block the other tasks.</summary>
     private async Task<int> RunAsync(string task, Func<Task<int>> run, TimeSpan retryPause)
     {
-        (int failures, DateTimeOffset retryAt, string cause) = _failures.GetValueOrDefault(task);
+        (int failures, DateTimeOffset retryAt, string? cause) = _failures.GetValueOrDefault(task);
         if (clock.GetUtcNow() < retryAt)
         {
             health.RecordTask(task, Bucket, cause);
@@ -112,8 +112,11 @@ internal sealed class BucketGrain(
         {
             metrics.CountTask(task, "failed", 1);
             health.LogFailure(task, Bucket, ex);
-            health.RecordTask(task, Bucket, ex.Message);
-            _failures[task] = (failures + 1, clock.GetUtcNow() + retryPause * (1 << Math.Min(failures, 3)), ex.Message);
+
+            // A node that fails during a move has its own alarm, and may be back long before the retry. A lock must not wait unnoticed.
+            cause = failures == 0 && task != "lock" && ex is S3Exception { LacksNodes: true } ? null : ex.Message;
+            health.RecordTask(task, Bucket, cause);
+            _failures[task] = (failures + 1, clock.GetUtcNow() + retryPause * (1 << Math.Min(failures, 3)), cause);
             return 0;
         }
     }

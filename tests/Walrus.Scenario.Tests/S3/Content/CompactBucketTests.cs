@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -102,6 +103,28 @@ public sealed class CompactBucketTests(Networks networks)
         await WaitForAllNodesAsync(bucket);
         await bucket.AssertSizesAsync("compact", 1000, 1001, 100_000);
         Assert.Empty(bucket.Problems());
+    }
+
+    [Fact]
+    public async Task A_conversion_that_a_node_refuses_is_reported_only_as_a_fallback()
+    {
+        FreezingTransport transport = new();
+        ConcurrentQueue<string> log = [];
+        await using WalrusNetwork network =
+            await WalrusNetwork.StartAsync(new() { Nodes = 4, Epoch = TimeSpan.FromDays(30), Transport = transport, Log = log.Enqueue });
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        transport.Refuses = static request =>
+            Task.FromResult(request.Method == HttpMethod.Put && request.RequestUri!.Authority == WalrusNetwork.UrlOf(1).Authority);
+        await bucket.PutSizesAsync(100_000);
+
+        await Until("a conversion has failed", async () =>
+        {
+            await bucket.WaitAsync(minutes: 1);
+            return log.Any(static line => line.Contains("The S3 task 'convert' failed.", StringComparison.Ordinal));
+        });
+        await bucket.WaitAsync(minutes: 1);
+
+        Assert.Equal(["s3_compact_fallback"], bucket.Problems());
     }
 
     [Fact]
