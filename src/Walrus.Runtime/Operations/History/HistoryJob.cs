@@ -15,7 +15,7 @@ namespace Walrus.Grains.History;
 /// </summary>
 internal sealed partial class HistoryJob(
     EpochArchive epochs, IncidentRecorder incidents, ProofBook proofs, LedgerReplica replica, NetworkClock clock,
-    IHostApplicationLifetime lifetime, ILogger<HistoryJob> logger) : IWakingJob, IHostedService
+    HealthRegistry health, IHostApplicationLifetime lifetime, ILogger<HistoryJob> logger) : IWakingJob, IHostedService
 {
     private const uint MaxEpochsBack = 30;
 
@@ -30,7 +30,7 @@ internal sealed partial class HistoryJob(
     private long? _observedAt;
     private volatile string? _failure;
 
-    public JobOptions Options { get; } = new("history") { IsReportedElsewhere = true };
+    public JobOptions Options { get; } = new("history") { IsReportedElsewhere = true, RunsBeforeClockMoves = true };
 
     public string? Progress => _failure is null ? null : "failed to read or write its files; see the log";
 
@@ -65,6 +65,14 @@ internal sealed partial class HistoryJob(
         }
 
         return StepResult.DueIn(Pace, clock.Underlying);
+    }
+
+    /// <summary>Notes what has just begun or ended, which would otherwise get a date after the jump of a development clock.</summary>
+    public Task<StepResult> SettleAsync(CancellationToken cancellationToken)
+    {
+        health.Check();
+        _observedAt = null;
+        return StepAsync(cancellationToken);
     }
 
     private static int CountMovedShards(LedgerMachine machine) => machine.CurrentCommittee.Members

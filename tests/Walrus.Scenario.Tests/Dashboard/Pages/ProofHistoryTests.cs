@@ -70,6 +70,24 @@ public sealed class ProofHistoryTests : BunitContext
     }
 
     [Fact]
+    public async Task An_outage_has_its_true_times_although_the_clock_is_advanced_at_once()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        await network.Nodes[1].StopAsync();
+        long stopped = network.Clock.Read().Now.ToUnixTimeMilliseconds();
+        await network.Clock.AdvanceEpochsAsync(1, Test);
+        await network.Nodes[1].StartAsync();
+        long started = network.Clock.Read().Now.ToUnixTimeMilliseconds();
+        await network.Clock.AdvanceEpochsAsync(1, Test);
+
+        NetworkView view = await LookAsync(static view => view.Moment.Incidents.Any(IsEndedOutage));
+        IncidentBody outage = view.Moment.Incidents.Single(IsEndedOutage);
+        Assert.Equal((stopped, started), ((long)outage.StartMs, (long)outage.EndMs!));
+
+        static bool IsEndedOutage(IncidentBody incident) => incident is { Problem: "node_stopped", EndMs: not null };
+    }
+
+    [Fact]
     public async Task A_page_reads_only_its_epochs_and_an_old_epoch_still_has_its_story()
     {
         await using WalrusNetwork network = await StartAsync();
