@@ -31,7 +31,7 @@ internal static class S3Services
         services.AddSingleton<UpgradeGate>().AddSingleton<CatalogDatabase>().AddSingleton<ISqlEngine>(
             _ => setup.PostgresConnection is { } connection
                 ? new PostgresEngine(connection)
-                : new SqliteEngine(setup.Folder) { HasLongLog = setup.Settings.InlinesLoneFiles });
+                : new SqliteEngine(setup.Folder) { RoomForLongLog = setup.Settings.InlinesLoneFiles ? 1L << 30 : null });
 
         services.AddSingleton<BlobAccount>().AddSingleton<SpareSpace>().AddSingleton<BlobNetwork>().AddSingleton<StoreBudget>();
         services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>().AddSingleton<Relay>();

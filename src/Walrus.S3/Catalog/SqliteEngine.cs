@@ -17,9 +17,9 @@ internal sealed partial class SqliteEngine(string folder) : ISqlEngine
 {
     // auto_vacuum returns the space of small files to the file system once they are packed.
     private const string FileSettings = "PRAGMA auto_vacuum = FULL; PRAGMA journal_mode = WAL;";
-    private const string Settings =
-        "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 8388608; PRAGMA temp_store = MEMORY";
-    private const string LongLogSettings = "PRAGMA wal_autocheckpoint = 8000; PRAGMA journal_size_limit = 41943040";
+    private const string Settings = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA temp_store = MEMORY";
+    private const string ShortLog = "PRAGMA wal_autocheckpoint = 1000; PRAGMA journal_size_limit = 8388608";
+    private const string LongLog = "PRAGMA wal_autocheckpoint = 8000; PRAGMA journal_size_limit = 41943040";
 
     private readonly string _file = FileIn(folder);
 
@@ -40,10 +40,10 @@ internal sealed partial class SqliteEngine(string folder) : ISqlEngine
     public bool IsReadOnly { get; init; }
 
     /// <summary>
-    /// Whether the write-ahead log grows to 32 MB instead of 4. Most files of a stream are then packed before SQLite would copy them from
-    /// the log into the database.
+    /// The free disk space from which the write-ahead log grows to 32 MB instead of 4, or null if it never does. Most files of a stream
+    /// are then packed before SQLite would copy them into the database. On a full disk, that log would use up the space for deletions.
     /// </summary>
-    public bool HasLongLog { get; init; }
+    public long? RoomForLongLog { get; set; }
 
     public bool IsRemote => false;
 
@@ -79,8 +79,8 @@ internal sealed partial class SqliteEngine(string folder) : ISqlEngine
         {
             if (idle is null)
                 await session.RunScriptAsync(writes ? FileSettings + Settings : Settings);
-            if (idle is null && writes && HasLongLog)
-                await session.RunScriptAsync(LongLogSettings);
+            if (writes)
+                await session.LimitLogAsync(HasRoomForLongLog() ? LongLog : ShortLog);
             if (kind != SessionKind.OneQuery)
                 session.Execute(writes ? "BEGIN IMMEDIATE" : "BEGIN");
             if (writes && idle is null && File.Exists($"{_file}-wal"))
@@ -108,6 +108,10 @@ internal sealed partial class SqliteEngine(string folder) : ISqlEngine
 
     [GeneratedRegex(@"LIMIT \$\d+")]
     private static partial Regex LimitParameter();
+
+    // A network share on Windows has no DriveInfo.
+    private bool HasRoomForLongLog() => RoomForLongLog is { } room && !folder.StartsWith(@"\\", StringComparison.Ordinal)
+        && new DriveInfo(folder) is { IsReady: true } drive && drive.AvailableFreeSpace >= room;
 
     /// <summary>Without these parameters, even a reader would create a write-ahead log, or rebuild the index of an existing one.</summary>
     private string FindReadOnlyUri()
@@ -146,6 +150,7 @@ internal sealed partial class SqliteEngine(string folder) : ISqlEngine
     {
         private readonly Dictionary<string, SqliteCommand> _commands = [];
         private readonly Dictionary<string, Change> _changes = [];
+        private string? _logLimit;
 
         public override string InList => "IN (SELECT value FROM json_each($1))";
 
@@ -155,6 +160,13 @@ internal sealed partial class SqliteEngine(string folder) : ISqlEngine
         {
             await using SqliteCommand command = new(sql, connection);
             await command.ExecuteNonQueryAsync();
+        }
+
+        public async ValueTask LimitLogAsync(string pragmas)
+        {
+            if (pragmas != _logLimit)
+                await RunScriptAsync(pragmas);
+            _logLimit = pragmas;
         }
 
         /// <summary>Drops all triggers, because SQLite cannot disable them. Returns the script that recreates them.</summary>
