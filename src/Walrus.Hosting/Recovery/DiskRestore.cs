@@ -21,6 +21,9 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
 
     private CopyMark Mark => copies.Ledger.Mark;
 
+    // A power failure can leave a log like this without losing anything acknowledged, so it is no reason to refuse.
+    private bool HasDamagedLog { get; init; }
+
     /// <summary>Finds and verifies the recovery copies and the keys, without changing anything.</summary>
     /// <param name="archive">A backup that supplies the keys, or null.</param>
     public static async Task<Restore> PrepareAsync(RestoreRequest request, BackupArchive? archive, CancellationToken cancellationToken)
@@ -42,7 +45,7 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
 
         bool wasInterrupted = LedgerStore.Of(options) is { } store && await store.IsRestoreUnfinishedAsync(cancellationToken);
         request = request with { Options = options, Replaces = request.Replaces || wasInterrupted };
-        return new DiskRestore(request, contents, copies, archive);
+        return new DiskRestore(request, contents, copies, archive) { HasDamagedLog = found.Exists(static copy => copy.HasDamagedLog) };
     }
 
     protected override IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords() => copies.Ledger.ReadJournalAsync();
@@ -72,7 +75,7 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         Task.FromResult(
             new RestorePlan("the disks' recovery copy", Mark.Time, parts.HasFlag(BackupParts.Ledger), parts.HasFlag(BackupParts.Names))
             {
-                HasCommitLog = copies is { PassedOver: [], Names.Mark.Names.Stamp.Sequence: > 0 } && !Request.DiscardsNewer,
+                HasCommitLog = copies is { PassedOver: [], Names.Mark.Names.Stamp.Sequence: > 0 } && !HasDamagedLog && !Request.DiscardsNewer,
             });
 
     /// <summary>

@@ -23,7 +23,7 @@ internal sealed class CommitFiles(IStorageDevice device, Action<long> requireRoo
     private LogFile _current = new(Names[1]), _other = new(Names[0]);
 
     /// <summary>Reads the payloads of the records that follow a checkpoint without a gap. Writes nothing.</summary>
-    /// <param name="onFailure">Receives the error if a file cannot be read. Its remaining records are left out.</param>
+    /// <param name="onFailure">Receives an error if a file cannot be read, or has records behind a gap. Those are left out.</param>
     public static async Task<List<byte[]>> ReadAsync(
         IStorageDevice device, CommitStamp checkpoint, Action<IOException> onFailure, CancellationToken cancellationToken)
     {
@@ -44,6 +44,8 @@ internal sealed class CommitFiles(IStorageDevice device, Action<long> requireRoo
         List<byte[]> payloads = [];
         while (found.TryGetValue(checkpoint.Sequence + payloads.Count + 1, out byte[]? next))
             payloads.Add(next);
+        if (found.Count > payloads.Count)
+            onFailure(new IOException("A record is damaged or was not written completely, so the changes after it cannot be used."));
         return payloads;
     }
 
@@ -82,13 +84,15 @@ internal sealed class CommitFiles(IStorageDevice device, Action<long> requireRoo
         IStorageFile file, CommitStamp checkpoint, Dictionary<long, byte[]> found, CancellationToken cancellationToken)
     {
         byte[] header = new byte[CommitRecord.HeaderBytes];
-        for (long offset = 0; ;)
+        for (long offset = 0, end = file.Length; offset < end;)
         {
             int count = await file.ReadAsync(offset, header, cancellationToken);
             if (CommitRecord.ReadHeader(header.AsSpan(0, count)) is not var (stamp, length, checksum)
                 || stamp.Generation != checkpoint.Generation || length < 0 || length > MaxFileBytes)
             {
-                return;
+                // If this header is damaged, a later page has the next one.
+                offset += CommitRecord.PageBytes;
+                continue;
             }
 
             if (stamp.Sequence > checkpoint.Sequence)

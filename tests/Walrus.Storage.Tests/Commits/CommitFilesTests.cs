@@ -33,7 +33,8 @@ public sealed class CommitFilesTests
             int changes = random.Next(device.Count + 1);
             (_, long checkpoint, long acknowledged) = history.Last(step => step.Changes <= changes);
 
-            List<byte[]> read = await ReadAsync(device.AfterPowerCut(changes, random), checkpoint);
+            // A torn batch may leave a gap, which is reported.
+            List<byte[]> read = await ReadAsync(device.AfterPowerCut(changes, random), checkpoint, static _ => { });
 
             Assert.True(checkpoint + read.Count >= acknowledged, $"Seed {seed}: {read.Count} records follow {checkpoint}.");
             Assert.Equal(Enumerable.Range(1, read.Count).Select(index => PayloadOf(checkpoint + index)), read);
@@ -62,17 +63,21 @@ public sealed class CommitFilesTests
         }
     }
 
-    [Fact]
-    public async Task Reading_ends_before_a_damaged_record_unless_the_checkpoint_has_it()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(CommitRecord.HeaderBytes)]
+    public async Task Reading_ends_before_a_damaged_record_and_reports_it_unless_the_checkpoint_has_it(int offset)
     {
         MemoryDevice disk = new();
         using (CommitFiles files = new(disk, static _ => { }))
             await AppendAsync(files, first: 1, last: 5, lag: 5);
         byte[] bytes = disk.Read("commits-0");
-        bytes[Record(1).Length + Record(2).Length + CommitRecord.HeaderBytes] ^= 1;
+        bytes[Record(1).Length + Record(2).Length + offset] ^= 1;
         disk.Replace("commits-0", bytes);
+        List<IOException> failures = [];
 
-        Assert.Equal([PayloadOf(1), PayloadOf(2)], await ReadAsync(disk, checkpoint: 0));
+        Assert.Equal([PayloadOf(1), PayloadOf(2)], await ReadAsync(disk, checkpoint: 0, failures.Add));
+        Assert.Contains("damaged", Assert.Single(failures).Message, StringComparison.Ordinal);
         Assert.Equal([PayloadOf(4), PayloadOf(5)], await ReadAsync(disk, checkpoint: 3));
     }
 
@@ -103,8 +108,8 @@ public sealed class CommitFilesTests
 
     private static CommitRecord Record(long sequence) => new(new CommitStamp(Generation, sequence), [PayloadOf(sequence)]);
 
-    private static Task<List<byte[]>> ReadAsync(IStorageDevice disk, long checkpoint) =>
-        CommitFiles.ReadAsync(disk, new CommitStamp(Generation, checkpoint), static failure => throw failure, Cancel);
+    private static Task<List<byte[]>> ReadAsync(IStorageDevice disk, long checkpoint, Action<IOException>? onFailure = null) =>
+        CommitFiles.ReadAsync(disk, new CommitStamp(Generation, checkpoint), onFailure ?? (static failure => throw failure), Cancel);
 
     /// <param name="lag">The number of records by which the checkpoint is behind.</param>
     private static async Task AppendAsync(CommitFiles files, long first, long last, long lag)

@@ -146,6 +146,8 @@ internal sealed class CopyWriter(
 
         string name = CopiedNames.FileOf(logged.End);
         using IStorageFile file = start == 0 ? device.Create(name) : OpenLog(name);
+        if (file.Length < start)
+            throw new InvalidDataException($"{name} in {device.Location} is too short.");
         await file.WriteAsync(start, pieces);
         await file.SyncAsync();
         device.SyncNames();

@@ -25,6 +25,9 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark checkpoint, Lis
     public CopyMark Mark { get; } = changes.Aggregate(
         checkpoint, static (last, next) => next.Mark with { Names = next.Mark.Names ?? last.Names, Disks = next.Mark.Disks ?? last.Disks });
 
+    /// <summary>Whether the commit log has changes that cannot be read.</summary>
+    public bool HasDamagedLog { get; private init; }
+
     public string Folder => device.Location;
 
     public LocalLedgerSnapshots Snapshots { get; } = new(device);
@@ -36,10 +39,13 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark checkpoint, Lis
         if (await CopyMark.ReadAsync(device, cancellationToken) is not { } checkpoint)
             return null;
 
-        List<byte[]> payloads = checkpoint.Stamp == default ? [] : await CommitFiles.ReadAsync(
-            device, checkpoint.Stamp, failure => warn($"The commit log in {device.Location} cannot be read. {failure.Message}"),
-            cancellationToken);
-        return new StoredCopy(device, checkpoint, payloads.ConvertAll(payload => CopyChange.Parse(payload, device.Location)));
+        List<IOException> failures = [];
+        List<byte[]> payloads =
+            checkpoint.Stamp == default ? [] : await CommitFiles.ReadAsync(device, checkpoint.Stamp, failures.Add, cancellationToken);
+        if (failures is [var failure, ..])
+            warn($"The commit log in {device.Location} cannot be read to its end. {failure.Message}");
+        List<CopyChange> changes = payloads.ConvertAll(payload => CopyChange.Parse(payload, device.Location));
+        return new StoredCopy(device, checkpoint, changes) { HasDamagedLog = failures is not [] };
     }
 
     /// <summary>Finds the recovery copies on the configured disks. The copy with the longest journal comes first.</summary>

@@ -7,6 +7,7 @@ using Walrus.Hosting.Recovery.Copies;
 using Walrus.S3;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Server.Tests.Disks;
+using Walrus.Storage.Commits;
 using Walrus.Storage.Devices;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
@@ -218,6 +219,25 @@ public sealed class CommitLogTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_restore_warns_of_a_damaged_log_and_does_not_promise_every_change()
+    {
+        const string Promise = "has every change";
+        await FoundWithoutCheckpointsAsync();
+        await _site.Users.PutBothSizesAsync("second");
+        await _site.CrashAsync();
+        _site.LoseDataFolder();
+        CommandRun intact = await _site.RunAsync("restore", "--from-disks", "--dry-run");
+        foreach (SimulatedDisk disk in _site.Disks)
+            await DamageFirstNeededRecordAsync(RecoverySite.FolderOn(disk).Copy);
+
+        CommandRun damaged = await _site.RunAsync("restore", "--from-disks", "--dry-run");
+
+        Assert.Contains(Promise, intact.Out + intact.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain(Promise, damaged.Out + damaged.Error, StringComparison.Ordinal);
+        Assert.Contains("the changes after it cannot be used", damaged.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Stalls_that_repeat_are_a_problem_although_the_disks_catch_up_each_time()
     {
         _site.Limits = _site.Limits with { CommitWait = TimeSpan.FromMilliseconds(200) };
@@ -231,6 +251,22 @@ public sealed class CommitLogTests : IAsyncDisposable
             await Until("the disks have caught up", () => Commits.IsCurrent);
             return Commits.HasWindow && Commits.IsCurrent;
         });
+    }
+
+    private static async Task DamageFirstNeededRecordAsync(string copy)
+    {
+        CommitStamp first = (await CopyMark.ReadAsync(new LocalDevice(copy), default))!.Stamp.Next();
+        foreach (string file in Directory.GetFiles(copy, "commits-*"))
+        {
+            byte[] bytes = await File.ReadAllBytesAsync(file);
+            for (int page = 0; page < bytes.Length; page += CommitRecord.PageBytes)
+            {
+                if (CommitRecord.ReadHeader(bytes.AsSpan(page))?.Stamp == first)
+                    bytes[page] ^= 1;
+            }
+
+            await File.WriteAllBytesAsync(file, bytes);
+        }
     }
 
     private void HangCopies(params int[] disks) =>
