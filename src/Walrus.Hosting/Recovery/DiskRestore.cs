@@ -75,7 +75,8 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         Task.FromResult(
             new RestorePlan("the disks' recovery copy", Mark.Time, parts.HasFlag(BackupParts.Ledger), parts.HasFlag(BackupParts.Names))
             {
-                HasCommitLog = copies is { PassedOver: [], Names.Mark.Names.Stamp.Sequence: > 0 } && !HasDamagedLog && !Request.DiscardsNewer,
+                HasCommitLog = copies is { PassedOver: [], Names.Mark.Names.Stamp.Sequence: > 0 }
+                    && !HasDamagedLog && !Request.DiscardsNewer,
             });
 
     /// <summary>
