@@ -49,7 +49,7 @@ internal sealed record RestorePlan(string Source, DateTimeOffset Time, bool Rest
     {
         if (HasCommitLog)
         {
-            yield return "The copy has every change that S3 has acknowledged, unless the disks were not keeping up or too many have failed.";
+            yield return "The copy has every change that S3 has acknowledged, unless the disks fell behind or too many have failed.";
             yield break;
         }
 
