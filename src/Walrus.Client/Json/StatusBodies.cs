@@ -350,7 +350,9 @@ internal sealed record ProcessSpaceBody(
     OnDiskBody Used,
     [Description("The shards that its nodes hold.")] int Shards,
     [OmitNull, Description("Absent if the slivers are not on local disks.")] Amount? FreeBytes = null,
-    [OmitNull, Description("Absent if FreeBytes is, and before release 1.4.")] NodeSpaceBody[]? Nodes = null);
+    [OmitNull, Description("Absent if FreeBytes is, and before release 1.4.")] NodeSpaceBody[]? Nodes = null,
+    [OmitNull, Description("Equal for processes that share their free space. Absent if it uses several file systems.")]
+    string? FileSystem = null);
 
 /// <summary>The part of the free disk space that one node can use.</summary>
 internal sealed record NodeSpaceBody(int Shards, Amount FreeBytes);

@@ -69,11 +69,16 @@ internal static class DiskServices
            from tenant in disk.Tenants
            where tenant is { IsInService: true, Part: { IsLeaving: false, IsReadOnly: false } }
            group (disk.Space, tenant.Node) by disk.Mount!.FileSystem into sharing
-           select ToFreeSpace(sharing.First().Space, sharing.Select(static use => use.Node).Distinct()),
+           select ToFreeSpace(sharing.Key, sharing.First().Space, sharing.Select(static use => use.Node).Distinct()),
     ];
 
-    private static FreeSpace ToFreeSpace(DiskSpace space, IEnumerable<string> nodes) =>
-        new(Math.Max(0, space.Room), [.. nodes]) { Unused = space.Free, Reserve = space.Reserve };
+    private static FreeSpace ToFreeSpace(string fileSystem, DiskSpace space, IEnumerable<string> nodes) =>
+        new(Math.Max(0, space.Room), [.. nodes])
+        {
+            FileSystem = Anonymize($"{Machine} {fileSystem}"),
+            Unused = space.Free,
+            Reserve = space.Reserve,
+        };
 
     private static DiskReport ReportOnDataFolder(ServerOptions options, ProcessParts parts)
     {
@@ -87,7 +92,7 @@ internal static class DiskServices
         return new DiskReport(() => devices, static () => null, Measure);
 
         FreeSpace[]? Measure() => sharing.All(static nodes => nodes.First().Disk is { IsReady: true })
-            ? [.. from nodes in sharing select ToFreeSpace(SpaceOf(nodes.First().Disk!), nodes.Select(NameOf))]
+            ? [.. from nodes in sharing select ToFreeSpace(nodes.Key, SpaceOf(nodes.First().Disk!), nodes.Select(NameOf))]
             : null;
 
         static DiskSpace SpaceOf(DriveInfo drive) => new(drive.TotalSize, drive.AvailableFreeSpace);

@@ -22,6 +22,9 @@ internal sealed record DiskReport(Func<NodeDeviceBody[]> ListDevices, Func<DiskB
 /// <summary>The space for new blobs on one file system, and the nodes that write to it.</summary>
 internal sealed record FreeSpace(long Bytes, string[] Nodes)
 {
+    /// <summary>Identifies the file system, also across processes.</summary>
+    public string? FileSystem { get; init; }
+
     /// <summary>All free bytes, including those that new blobs must leave free.</summary>
     public long Unused { get; init; }
 

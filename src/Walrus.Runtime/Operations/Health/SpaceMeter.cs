@@ -26,9 +26,18 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
     /// Returns how many encoded bytes fit on the disks. The fullest nodes set the limit, because a blob needs space on all the shards that
     /// must confirm it. Nodes outside the given processes are assumed to have unlimited space.
     /// </summary>
-    public static double FindDiskLimit(IEnumerable<ProcessSpaceBody> processes, int shards, EncodingType type) => FindDiskLimit(
-        processes.SelectMany(static process => process.Nodes ?? (process.FreeBytes is { } free ? [new(process.Shards, free)] : [])),
-        shards, type);
+    public static double FindDiskLimit(ProcessSpaceBody[] processes, int shards, EncodingType type)
+    {
+        // Each process reports all the free space of its file system, so divide it among the processes that share it.
+        ILookup<string?, int> sharing = processes.ToLookup(static process => process.FileSystem, static process => process.Shards);
+        IEnumerable<NodeSpaceBody> spaces =
+            from process in processes
+            where process.Shards > 0
+            let share = process.FileSystem is null ? 1 : (double)process.Shards / sharing[process.FileSystem].Sum()
+            from node in process.Nodes ?? (process.FreeBytes is { } free ? [new(process.Shards, free)] : [])
+            select node with { FreeBytes = (ulong)(node.FreeBytes.Value * share) };
+        return FindDiskLimit(spaces, shards, type);
+    }
 
     private static double FindDiskLimit(IEnumerable<NodeSpaceBody> spaces, int shards, EncodingType type)
     {
@@ -78,9 +87,10 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         long stored = local.Sum(static node => node.Store.GetStatistics().StoredBytes);
         Dictionary<string, int> shards = CountShards(local);
         ProcessSpaceBody space = new(new OnDiskBody((ulong)stored, local.Count), shards.Values.Sum());
-        return disks?.MeasureFreeSpace() is { } free
-            ? space with { FreeBytes = (ulong)free.Sum(static part => part.Bytes), Nodes = Divide(free, shards) }
-            : space;
+        if (disks?.MeasureFreeSpace() is not { } free)
+            return space;
+        string? fileSystem = free is [var only] ? only.FileSystem : null;
+        return space with { FreeBytes = (ulong)free.Sum(static part => part.Bytes), Nodes = Divide(free, shards), FileSystem = fileSystem };
     }
 
     /// <summary>

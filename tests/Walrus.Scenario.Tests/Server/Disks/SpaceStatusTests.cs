@@ -120,6 +120,20 @@ public sealed class SpaceStatusTests
             from number in Enumerable.Range(1, measured)
             select new ProcessSpaceBody(new OnDiskBody(0UL, Nodes: 1), Shards: 2, FreeBytes: (ulong)number * 200);
 
-        Assert.Equal(expected, SpaceMeter.FindDiskLimit(processes.Reverse(), shards: 10, type));
+        Assert.Equal(expected, SpaceMeter.FindDiskLimit([.. processes.Reverse()], shards: 10, type));
+    }
+
+    [Theory]
+    [InlineData("a", "a", 1000)]
+    [InlineData("a", "b", 1250)]
+    [InlineData(null, null, 1250)]
+    public void Processes_on_one_file_system_share_its_free_space(string? first, string? second, double expected)
+    {
+        ProcessSpaceBody[] processes = [Measure(shards: 2, first), Measure(shards: 8, second), Measure(shards: 0, "idle")];
+
+        Assert.Equal(expected, SpaceMeter.FindDiskLimit(processes, shards: 10, EncodingType.Compact));
+
+        static ProcessSpaceBody Measure(int shards, string? fileSystem) =>
+            new(new OnDiskBody(0UL, Nodes: 1), shards, FreeBytes: 1000UL, [new(shards, 1000UL)], fileSystem);
     }
 }
