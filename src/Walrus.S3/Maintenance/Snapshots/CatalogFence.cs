@@ -19,6 +19,9 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
 
     private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
 
+    // This is a normal step of a recovery, so it is not logged as a warning.
+    private static readonly Problem Loading = new("s3_names_loading", Stops: ListenerRoles.S3) { IsLogged = false };
+
     private volatile Approval? _approval;
     private volatile bool _isRefusing;
 
@@ -43,13 +46,15 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
     {
         long failures = catalog.Failures;
         SnapshotState state = await catalog.QueryAsync(SnapshotState.ReadAsync);
-        string? refusal = new RecoveredNames(setup.Folder).AreDueFor(state) ? RecoveredNames.Loading
+        bool isLoading = new RecoveredNames(setup.Folder).AreDueFor(state);
+        string? refusal = isLoading ? RecoveredNames.Loading
             : HasMissedRestore(state, newest) ? SnapshotExpired
             : IsCurrent(state, newest) ? (IsBehindCopies(state) ? BehindCopies : null)
             : setup.HasRecoveryCopies ? RecoveredNames.OnDisks
             : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
             + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
-        health.Report(Outdated, refusal);
+        health.Report(Loading, isLoading ? refusal : null);
+        health.Report(Outdated, isLoading ? null : refusal);
         _isRefusing = refusal is not null;
         if (refusal is null)
             setup.CopiedVersion = null;

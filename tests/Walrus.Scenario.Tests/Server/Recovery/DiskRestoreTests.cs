@@ -1,5 +1,9 @@
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
+using Walrus.S3;
+using Walrus.S3.Catalog;
+using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests.Recovery;
@@ -92,6 +96,29 @@ public sealed class DiskRestoreTests : IAsyncDisposable
         await _site.StopAsync();
 
         await _site.RecoverAsync("--replace");
+    }
+
+    [Fact]
+    public async Task Names_that_are_still_loading_are_not_reported_as_an_outdated_database()
+    {
+        await _site.RestartAsync();
+        CatalogFence fence = _site.Services.GetRequiredService<CatalogFence>();
+        RecoveredNames names = new(Path.Combine(_site.Data, "s3"));
+        await names.WriteAsync(static _ => Task.CompletedTask);
+
+        await Assert.ThrowsAsync<S3Exception>(() => fence.CheckAsync(newest: null));
+
+        string health = await _site.Gateway.GetTextAsync("/health");
+        Assert.Contains("\ns3_names_loading: S3 is still loading", health, StringComparison.Ordinal);
+        Assert.DoesNotContain("s3_database_outdated", health, StringComparison.Ordinal);
+        Assert.DoesNotContain(_site.Log, static line => line.Contains("Unhealthy", StringComparison.Ordinal));
+
+        names.Delete();
+        await Until("the problem has ended", async () =>
+        {
+            await fence.CheckAsync(newest: null);
+            return !(await _site.Gateway.GetTextAsync("/health")).Contains("s3_names_loading", StringComparison.Ordinal);
+        });
     }
 
     [Fact]
