@@ -20,6 +20,8 @@ internal sealed class AspireNetwork : IAsyncDisposable
     /// <summary>A client for the gateway endpoint that Aspire exposes.</summary>
     public HttpClient Gateway { get; private set; } = null!;
 
+    public IServiceProvider Services => _application!.Services;
+
     /// <summary>
     /// Starts the application with its default settings, except for ports and folders, and waits until the gateway is healthy.
     /// </summary>
@@ -41,7 +43,7 @@ internal sealed class AspireNetwork : IAsyncDisposable
     /// <summary>Executes a dashboard command.</summary>
     public async Task CommandAsync(string resource, string command)
     {
-        ResourceCommandService commands = _application!.Services.GetRequiredService<ResourceCommandService>();
+        ResourceCommandService commands = Services.GetRequiredService<ResourceCommandService>();
         ExecuteCommandResult result = await commands.ExecuteCommandAsync(resource, command, _limit.Token);
         Assert.True(result.Success, $"{resource}: {command}: {result.Message}");
     }

@@ -1,5 +1,8 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Walrus.Testing;
 
 namespace Walrus.AppHost.Tests;
@@ -20,6 +23,14 @@ public sealed class AspireNetworkTests
 
         Assert.Equal(text, await s3.SendAsync(HttpMethod.Get, "/photos/large"));
         Assert.Equal("Healthy", await network.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative)));
+
+        // The four nodes share one disk, and a full blob takes more than four times its size. The margin is for other tests' files.
+        JsonElement status = JsonElement.Parse(await network.Gateway.GetStringAsync(new Uri("/v1/network/status", UriKind.Relative)));
+        long room = long.Parse($"{status.GetProperty("room").GetProperty("fullBytes")}", CultureInfo.InvariantCulture);
+        Assert.InRange(room, 1, new DriveInfo(network.GatewayFolder).AvailableFreeSpace / 2);
+
+        ILogger requests = network.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Microsoft.AspNetCore.Hosting.Diagnostics");
+        Assert.False(requests.IsEnabled(LogLevel.Information));
     }
 
     [Fact]
