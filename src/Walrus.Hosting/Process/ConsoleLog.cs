@@ -31,6 +31,8 @@ internal sealed class ConsoleLog
         // These log a stack trace for each call to a dead process. The caller gets the same failure, and DeadSilos names the process.
         "Orleans.Messaging",
         "Orleans.Runtime.GrainCallCancellationManager",
+        // This logs a stack trace if it sends its routes to a process that has just died. It then sends them to the next process.
+        "Orleans.Runtime.GrainDirectory.ClientDirectory",
         // Orleans retries the placement of such calls.
         "Polly",
         // No grain uses reminders.

@@ -28,6 +28,7 @@ public sealed class ConsoleLogTests
     [InlineData("Orleans.Runtime", LogLevel.Warning, false, true)]
     [InlineData("Orleans.Runtime", LogLevel.Information, false, false)]
     [InlineData("Microsoft.AspNetCore.Antiforgery.DefaultAntiforgery", LogLevel.Error, false, false)]
+    [InlineData("Orleans.Runtime.GrainDirectory.ClientDirectory", LogLevel.Error, false, false)]
     [InlineData("Microsoft.Extensions.Diagnostics.HealthChecks.DefaultHealthCheckService", LogLevel.Error, false, false)]
     public void Logs_are_filtered_by_category_and_level_while_serving(string category, LogLevel level, bool isShown, bool isSent)
     {
