@@ -23,7 +23,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: A role of {{ $labels.instance }} is out of service ({{ $labels.problem }}). Its log says why.
+          summary: A role of {{ $labels.instance }} is out of service ({{ $labels.problem }}). Its log or its status says why.
 
       - alert: WalrusDegraded
         expr: walrus_health_problem{status="degraded"} == 1 or walrus_health_problem{problem="drained"} == 1

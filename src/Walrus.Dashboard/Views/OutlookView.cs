@@ -18,7 +18,6 @@ internal static class OutlookView
         ["s3_off"] = "S3 is off, so nothing renews its objects.",
         ["s3_database_down"] = "S3 cannot read its database.",
         ["s3_database_outdated"] = "S3's database is lost or outdated.",
-        ["s3_names_loading"] = "S3 has not loaded its names yet.",
         ["s3_maintenance_failing"] = "S3's maintenance is failing.",
         ["renewals_failing"] = "Renewals of kept blobs are failing.",
         ["keeper_failing"] = "The keeper is failing.",

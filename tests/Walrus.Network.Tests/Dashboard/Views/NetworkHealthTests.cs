@@ -99,6 +99,7 @@ public sealed class NetworkHealthTests
 
     [Theory]
     [InlineData("disk_failed", "The server needs attention")]
+    [InlineData("s3_names_loading", "The server needs attention")]
     [InlineData("s3_database_outdated", "Your data is at risk")]
     public void A_problem_in_the_status_changes_the_headline_and_adds_a_notice(string problem, string headline)
     {

@@ -36,7 +36,7 @@ tests:
         eval_time: 9m
         exp_alerts:
           - exp_labels: {severity: critical, instance: 'b:1', problem: s3_database, status: unhealthy}
-            exp_annotations: {summary: 'A role of b:1 is out of service (s3_database). Its log says why.'}
+            exp_annotations: {summary: 'A role of b:1 is out of service (s3_database). Its log or its status says why.'}
       - alertname: WalrusDegraded
         eval_time: 9m
         exp_alerts:
