@@ -8,6 +8,9 @@ namespace Walrus.AppHost.Tests;
 /// <summary>Runs the whole AppHost application with the test's own ports and folder.</summary>
 internal sealed class AspireNetwork : IAsyncDisposable
 {
+    private static readonly string[] AspireUrls =
+        ["ASPNETCORE_URLS", "ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL", "ASPIRE_RESOURCE_SERVICE_ENDPOINT_URL"];
+
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
 
     private readonly TemporaryFolder _folder = new();
@@ -79,6 +82,8 @@ internal sealed class AspireNetwork : IAsyncDisposable
         [
             $"--Walrus:Topology={topology}", $"--Walrus:Data={_folder.Path}", $"--Walrus:GatewayPort={gateway}",
             $"--Walrus:DashboardPort={gateway + 1}", $"--Walrus:NodeBasePort={ports.NodeBase}",
+            // Another test may be using the ports of the launch profile.
+            .. AspireUrls.Select(static name => $"--{name}=http://localhost:{FreePorts.Take()}"),
         ];
         IDistributedApplicationTestingBuilder builder =
             await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>(settings, _limit.Token);

@@ -3,6 +3,8 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
+using Microsoft.Extensions.Options;
 using Walrus.Testing;
 
 namespace Walrus.AppHost.Tests;
@@ -29,8 +31,11 @@ public sealed class AspireNetworkTests
         long room = long.Parse($"{status.GetProperty("room").GetProperty("fullBytes")}", CultureInfo.InvariantCulture);
         Assert.InRange(room, 1, new DriveInfo(network.GatewayFolder).AvailableFreeSpace / 2);
 
-        ILogger requests = network.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Microsoft.AspNetCore.Hosting.Diagnostics");
-        Assert.False(requests.IsEnabled(LogLevel.Information));
+        using LoggerFactory console = new(
+            network.Services.GetServices<ILoggerProvider>().OfType<ConsoleLoggerProvider>(),
+            network.Services.GetRequiredService<IOptionsMonitor<LoggerFilterOptions>>());
+        ILogger requests = console.CreateLogger("Microsoft.AspNetCore.Hosting.Diagnostics");
+        Assert.Equal((false, true), (requests.IsEnabled(LogLevel.Information), requests.IsEnabled(LogLevel.Warning)));
     }
 
     [Fact]
