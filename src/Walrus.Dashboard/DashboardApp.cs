@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -56,6 +57,7 @@ public static class DashboardApp
             circuits.DisconnectedCircuitRetentionPeriod = Retention;
             circuits.DisconnectedCircuitMaxRetained = 20;
         }).AddHubOptions(static hub => hub.KeepAliveInterval = KeepAlive);
+        services.AddSingleton<CircuitHandler, OrderedCircuitHandler>();
         return services;
     }
 
