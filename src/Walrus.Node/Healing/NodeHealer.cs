@@ -121,8 +121,8 @@ public sealed partial class NodeHealer(
         await Repair.EndAbsenceAsync();
         foreach (CertifiedBlob blob in replica.ListCertified(Repair.Cursor.Followed, ulong.MaxValue))
         {
-            // Certification needs only a quorum, so this node's slivers may still be on their way. Queue the blob for a later check.
-            if (!node.Store.HoldsAll(replica, blob.BlobId, Repair.Cursor.Shards))
+            // Certification needs only a quorum, so this node's slivers may still be on their way to its disk. Check the blob later.
+            if (!node.Store.HoldsAll(replica, blob.BlobId, Repair.Cursor.Shards) || node.Store.HasUnsynced(blob.BlobId))
                 AddByAge(blob.BlobId);
             Repair.MovePast(blob);
         }
@@ -292,18 +292,21 @@ public sealed partial class NodeHealer(
 
     private async Task HealAsync(BlobId blob)
     {
+        bool isSynced = false;
         try
         {
             if (IsCertified(blob))
                 await rebuilder.RebuildAsync(node, blob);
+            isSynced = true;
         }
         finally
         {
             // The shard table lists the blobs that each shard is missing. Recheck a shard only if the table and the store disagree about
-            // this blob.
+            // this blob. What a failed attempt has stored is not synced, so it completes no shard.
             ShardIndex[] listed = node.Shards.Lacking(blob);
             ShardIndex[] lacking = IsCertified(blob) ? node.Store.ListIncompleteShards(replica, blob, committees.ShardsOf(node.Name)) : [];
-            foreach (ShardIndex shard in listed.Except(lacking).Concat(lacking.Except(listed)))
+            IEnumerable<ShardIndex> completed = isSynced ? listed.Except(lacking) : [];
+            foreach (ShardIndex shard in completed.Concat(lacking.Except(listed)))
                 Recheck(shard, blob);
         }
     }

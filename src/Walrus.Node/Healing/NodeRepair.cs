@@ -309,17 +309,35 @@ internal sealed partial class NodeRepair(
     {
         try
         {
-            if (await pass.RunAsync(outcome => Record(pass, cursor => cursor.Advance(outcome))))
-                Record(pass, static cursor => cursor with { Current = null });
+            if (await pass.RunAsync(outcome => AdvanceAsync(pass, outcome)))
+                await RecordSyncedAsync(pass, static cursor => cursor with { Current = null });
             else if (pass.IsSuspended)
                 Record(pass, static cursor => cursor.Suspend());
             return pass.Failure;
         }
         catch (Exception exception)
         {
-            // The ledger could not be read. The next pass continues where this one stopped.
+            // The ledger could not be read, or the store could not be synced. The next pass continues where this one stopped.
             return exception;
         }
+    }
+
+    private async Task AdvanceAsync(RepairPass pass, BlobOutcome outcome)
+    {
+        if (_cursor.IsLastOwed(outcome.Position))
+            await RecordSyncedAsync(pass, cursor => cursor.Advance(outcome));
+        else
+            Record(pass, cursor => cursor.Advance(outcome));
+    }
+
+    /// <summary>
+    /// Records a step that can end the repair or a transfer. The margin then counts this node, and former owners may delete their copies,
+    /// so the slivers must first survive a power failure. The steps in between need no sync, because the node still has blobs left.
+    /// </summary>
+    private async Task RecordSyncedAsync(RepairPass pass, Func<RepairCursor, RepairCursor> change)
+    {
+        await node.Store.FlushAsync();
+        Record(pass, change);
     }
 
     private void Record(RepairPass pass, Func<RepairCursor, RepairCursor> change)

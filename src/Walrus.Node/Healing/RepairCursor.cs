@@ -68,6 +68,9 @@ internal sealed record RepairCursor
     /// <summary>Moves the rest of the running pass behind the other ranges.</summary>
     public RepairCursor Suspend() => this with { Current = null, Later = Later.Add(Current!) };
 
+    /// <summary>Returns whether the running pass owes nothing more once it has moved past this position.</summary>
+    public bool IsLastOwed(ulong position) => Current?.From < OwedUntil && position + 1 >= OwedUntil;
+
     /// <summary>Moves past a blob of the running pass.</summary>
     public RepairCursor Advance(BlobOutcome blob)
     {

@@ -54,7 +54,7 @@ internal sealed partial class RepairPass(
     public void Abandon() => _isAbandoned = true;
 
     /// <summary>Heals the blobs of the range, and returns whether it reached the end of the range.</summary>
-    public async Task<bool> RunAsync(Action<BlobOutcome> report)
+    public async Task<bool> RunAsync(Func<BlobOutcome, Task> report)
     {
         Queue<Task<BlobOutcome>> started = new();
         using IEnumerator<CertifiedBlob> blobs = replica.ListCertified(range.From, range.Until, range.HasColumns).GetEnumerator();
@@ -83,11 +83,11 @@ internal sealed partial class RepairPass(
             && repair.Cursor.Later.Exists(later => later.Encoding?.IsWeakerThan(range.Encoding ?? EncodingType.RS2) == true);
     }
 
-    private async Task ReportAsync(BlobOutcome outcome, Action<BlobOutcome> report)
+    private async Task ReportAsync(BlobOutcome outcome, Func<BlobOutcome, Task> report)
     {
         if (IsInterrupted)
             return;
-        report(outcome);
+        await report(outcome);
         if (outcome.WasComplete)
         {
             _completeInSparseRange += range.IsSparse ? 1 : 0;

@@ -27,6 +27,10 @@ public static class SliverStoreQueries
     internal static bool HoldsAll(this ISliverStore store, LedgerReplica replica, BlobId blob, IReadOnlyCollection<ShardIndex> shards) =>
         shards.Count == 0 || (store.ContainsMetadata(blob) && store.ListIncompleteShards(replica, blob, shards).Length == 0);
 
+    /// <summary>Returns whether a power failure could still take a part of the blob from a local disk.</summary>
+    internal static bool HasUnsynced(this ISliverStore store, BlobId blob) =>
+        store.ListParts().OfType<ILocalStore>().Any(part => part.HasUnsynced(blob));
+
     /// <summary>Returns whether the store holds any sliver of the shard.</summary>
     internal static bool HoldsAnyOf(this ISliverStore store, ShardIndex shard) =>
         store.ListSlivers(shard, Axis.Primary, null, 1).Count > 0 || store.ListSlivers(shard, Axis.Secondary, null, 1).Count > 0;

@@ -327,6 +327,15 @@ public sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, 
 
     BlobId[] ILocalStore.TakeDamagedBlobs() => _failures.TakeDamagedBlobs();
 
+    bool ILocalStore.HasUnsynced(BlobId blob)
+    {
+        LogPoint durable = _writer.Log.DurablePoint;
+        if (durable == _writer.Log.End)
+            return false;
+        List<IndexRow> entries = Index.Query(blob, static (contents, blob) => contents.Catalog.ListEntries(blob));
+        return entries.Exists(entry => entry.Location.Record >= durable);
+    }
+
     IEnumerable<EntryKey> ILocalStore.ListUnreadable(BlobId blob) => _writer.Hidden.Of(blob);
 
     ValueTask ILocalStore.RetryUnreadableAsync(BlobId blob) => _failures.RetryHiddenAsync(blob);

@@ -28,6 +28,9 @@ internal interface ILocalStore
     /// </summary>
     BlobId[] TakeDamagedBlobs();
 
+    /// <summary>Returns whether any of a blob's entries was written after the last sync.</summary>
+    bool HasUnsynced(BlobId blob);
+
     /// <summary>Lists a blob's entries that are reported as missing after a failed read, but may still be intact.</summary>
     IEnumerable<EntryKey> ListUnreadable(BlobId blob);
 

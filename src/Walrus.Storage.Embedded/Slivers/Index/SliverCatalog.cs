@@ -77,12 +77,17 @@ internal sealed class SliverCatalog(IndexDatabase database)
         return found;
     }
 
+    /// <summary>Works like <see cref="EntriesOf"/>, but saves the scan in the usual case that all entries are in bundles.</summary>
+    public List<IndexRow> ListEntries(BlobId blob)
+    {
+        IndexRow[] bundled = RowsOf(blob);
+        return bundled.Length == FindBlob(blob).Entries ? [.. bundled] : EntriesOf(blob);
+    }
+
     /// <summary>Returns a blob's slivers, ordered by shard and axis.</summary>
     public List<SliverKey> ListSlivers(BlobId blob)
     {
-        // Usually all entries are in bundles. Comparing the counts is cheaper than a scan that finds no other entries.
-        IndexRow[] bundled = RowsOf(blob);
-        List<IndexRow> rows = bundled.Length == FindBlob(blob).Entries ? [.. bundled] : EntriesOf(blob);
+        List<IndexRow> rows = ListEntries(blob);
         if (rows is [.., { Slot: EntryKey.MetadataSlot }])
             rows.RemoveAt(rows.Count - 1);
         return rows.ConvertAll(row => new EntryKey(blob, row.Slot).ToSliverKey());

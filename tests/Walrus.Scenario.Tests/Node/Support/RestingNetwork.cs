@@ -101,13 +101,17 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
     });
 
     /// <summary>Certifies tiny blobs quickly in a network of one node, and returns them with their objects.</summary>
-    public async Task<List<(BlobId Blob, ObjectId Object)>> FillAsync(int count, uint epochs)
+    public async Task<List<(BlobId Blob, ObjectId Object)>> FillAsync(int count, uint epochs, bool syncs = true)
     {
         List<(BlobId, ObjectId)> filled = [];
         IEnumerable<TestBlob> fresh = Enumerable.Range(_blobs, count).Select(BlobOf);
         _blobs += count;
         foreach (TestBlob[][] batches in fresh.Chunk(TransactionLimits.MaxCommands / 2).Chunk(8))
-            filled.AddRange((await Task.WhenAll(batches.Select(batch => FillAsync(batch, epochs)))).SelectMany(static blobs => blobs));
+        {
+            (BlobId, ObjectId)[][] certified = await Task.WhenAll(batches.Select(batch => FillAsync(batch, epochs, syncs)));
+            filled.AddRange(certified.SelectMany(static blobs => blobs));
+        }
+
         return filled;
     }
 
@@ -147,12 +151,13 @@ internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier
         return [.. (await owner.SubmitAsync(registrations)).Created];
     }
 
-    private async Task<(BlobId, ObjectId)[]> FillAsync(TestBlob[] batch, uint epochs)
+    private async Task<(BlobId, ObjectId)[]> FillAsync(TestBlob[] batch, uint epochs, bool syncs)
     {
         Epoch now = Network.Clock.Read().Epoch;
         (BlobId Id, ObjectId Object)[] blobs = [.. batch.Select(static blob => blob.Id).Zip(await RegisterAsync(batch, epochs))];
         await Task.WhenAll(batch.Select(blob => PutAsync(blob, now.Plus(epochs))));
-        await Store.FlushAsync(Test);
+        if (syncs)
+            await Store.FlushAsync(Test);
         await Network.Holder.SubmitAsync(blobs.Select(blob => Certify(blob.Id, blob.Object, now)));
         return blobs;
     }
