@@ -1,11 +1,11 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Threading.RateLimiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Text;
 using Walrus.Grains.Jobs;
+using Walrus.Grains.Time;
 using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol;
@@ -14,14 +14,13 @@ namespace Walrus.S3.Protocol;
 /// Tells the operator who did what. Refused keys always appear in the server's log, at a limited rate. With <c>--s3-request-log</c>, each
 /// request also becomes a line of JSON in a file. Neither has a query or a header, because those contain signatures.
 /// </summary>
-internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logger) : IJob, IHostedService, IDisposable
+internal sealed partial class RequestLog(S3Setup setup, NetworkClock clock, ILogger<RequestLog> logger) : IJob, IHostedService, IDisposable
 {
-    private const int RefusalsPerMinute = 10, MaxWaitingBytes = 32 << 20;
+    private const int RefusalsPerMinute = 10;
 
     // Strangers have their own limit, so that they cannot hide the refusal of a real key.
     private readonly FixedWindowRateLimiter _ofKnownKeys = CreateLimit(), _ofUnknownKeys = CreateLimit();
-    private readonly ConcurrentQueue<byte[]> _waiting = [];
-    private long _waitingBytes, _droppedLines;
+    private readonly RequestLogFile? _file = setup.Settings.RequestLog is { } path ? new(path, clock.Calendar) : null;
 
     public JobOptions Options { get; } = new("s3_request_log") { NeedsLedger = false, StartsAtOnce = true, MaxBackoffPeriods = 1 };
 
@@ -32,40 +31,18 @@ internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logg
     {
         if (error is { Status: 403 } && FindKey(request) is { } key && MayLogRefusal(IsKnown(request) ? _ofKnownKeys : _ofUnknownKeys))
             LogRefusal(operation, $"{request.BucketName}/{request.Key}".Visible(), key.Visible(), error.Message.Visible());
-        if (setup.Settings.RequestLog is null)
-            return;
-
-        byte[] line = Format(request, operation, status, error, duration);
-        if (Interlocked.Add(ref _waitingBytes, line.Length) <= MaxWaitingBytes)
-        {
-            _waiting.Enqueue(line);
-            return;
-        }
-
-        Interlocked.Add(ref _waitingBytes, -line.Length);
-        Interlocked.Increment(ref _droppedLines);
+        _file?.Add(Format(request, operation, status, error, duration));
     }
 
-    /// <summary>Appends the waiting lines. The file is opened each time, so it can be rotated without a signal.</summary>
-    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await AppendAsync(setup.Settings.RequestLog!);
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            return StepResult.FailedIf($"--s3-request-log cannot be written: {exception.Message}");
-        }
-
-        if (Interlocked.Exchange(ref _droppedLines, 0) is > 0 and var dropped)
-            LogDropped(dropped);
-        return StepResult.Done;
-    }
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken) => StepResult.FailedIf(await AppendAsync());
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StopAsync(CancellationToken cancellationToken) => StepAsync(cancellationToken);
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (await AppendAsync() is not null && _file!.CountUnwritten() is > 0 and var lost)
+            LogLost(lost);
+    }
 
     public void Dispose()
     {
@@ -147,25 +124,18 @@ internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logg
         return lease.IsAcquired;
     }
 
-    private async Task AppendAsync(string path)
+    /// <summary>Writes the waiting lines. Returns the reason if that fails.</summary>
+    private async Task<string?> AppendAsync()
     {
-        // An idle server leaves the disk alone. A missing file is created at once, so that a wrong path shows.
-        if (_waiting.IsEmpty && File.Exists(path))
-            return;
-        FileStreamOptions options = new()
+        try
         {
-            Mode = FileMode.Append,
-            Access = FileAccess.Write,
-            Share = FileShare.ReadWrite | FileShare.Delete,
-            BufferSize = 64 << 10,
-        };
-        if (!OperatingSystem.IsWindows())
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        await using FileStream file = new(path, options);
-        for (int count = _waiting.Count; count > 0 && _waiting.TryDequeue(out byte[]? line); count--)
+            if (await Task.Run(_file!.Append) is > 0 and var lost)
+                LogLost(lost);
+            return null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            Interlocked.Add(ref _waitingBytes, -line.Length);
-            await file.WriteAsync(line);
+            return $"--s3-request-log cannot be written: {exception.Message}";
         }
     }
 
@@ -173,5 +143,5 @@ internal sealed partial class RequestLog(S3Setup setup, ILogger<RequestLog> logg
     private partial void LogRefusal(string operation, string resource, string accessKey, string reason);
 
     [LoggerMessage(2, LogLevel.Warning, "--s3-request-log lacks {Count} requests, because the file could not be written in time.")]
-    private partial void LogDropped(long count);
+    private partial void LogLost(long count);
 }
