@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -21,6 +22,8 @@ internal static class Tracing
 
     /// <summary>The tag with which a handler names its request's span, in place of the method and the route.</summary>
     private const string OperationTag = "walrus.operation";
+
+    private const int BlobIdLength = 43;
 
     private static readonly PathString[] Probes =
     [
@@ -46,7 +49,7 @@ internal static class Tracing
     public static void AddTraces(this TracerProviderBuilder traces, IConfiguration configuration, string ownSources)
     {
         bool tracesAll = configuration.TracesAll();
-        traces.AddSource(ownSources);
+        traces.AddSource(ownSources).AddProcessor(new SpanScrubber());
         if (tracesAll)
             traces.AddSource("Microsoft.Orleans.*");
         else
@@ -55,8 +58,7 @@ internal static class Tracing
         traces.AddAspNetCoreInstrumentation(requests =>
         {
             requests.Filter = http => !IsBelow(Probes, http) && (tracesAll || !IsRoutine(http) || HasTracedCaller(http));
-            requests.EnrichWithHttpResponse = static (span, _) =>
-                span.DisplayName = span.GetTagItem(OperationTag) as string ?? span.DisplayName;
+            requests.EnrichWithHttpResponse = Describe;
         });
         traces.AddHttpClientInstrumentation(static requests =>
         {
@@ -64,6 +66,15 @@ internal static class Tracing
             requests.EnrichWithHttpRequestMessage = static (span, request) =>
                 span.DisplayName = $"{request.Method} {request.RequestUri?.Authority}";
         });
+    }
+
+    private static void Describe(Activity span, HttpResponse response)
+    {
+        span.DisplayName = span.GetTagItem(OperationTag) as string ?? span.DisplayName;
+
+        // The path is not exported, so the blob gets an attribute of its own.
+        if (response.HttpContext.Request.RouteValues["blob_id"] is string { Length: BlobIdLength } blob && Base64Url.IsValid(blob))
+            span.SetTag("walrus.blob", blob);
     }
 
     private static bool IsBelow(PathString[] paths, HttpContext http) =>

@@ -30,7 +30,8 @@ internal sealed class TracedS3Client(string accessKey, string secretKey, AmazonS
             }
             catch (Exception exception) when (activity is not null)
             {
-                activity.SetStatus(ActivityStatusCode.Error, exception.Message);
+                // The error's text is left out, because it may quote a key.
+                activity.SetStatus(ActivityStatusCode.Error);
                 activity.SetTag("error.type", (exception as AmazonServiceException)?.ErrorCode ?? exception.GetType().FullName);
                 throw;
             }

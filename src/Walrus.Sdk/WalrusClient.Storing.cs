@@ -4,6 +4,7 @@ using System.Text.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Storing;
 using Walrus.Client.Text;
+using Walrus.Client.Watching;
 using Walrus.Client.Writing;
 using Walrus.Core;
 using Walrus.Core.Encoding;
@@ -117,7 +118,7 @@ public sealed partial class WalrusClient
         }
         catch (WalrusException exception)
         {
-            activity?.SetStatus(ActivityStatusCode.Error, exception.Message);
+            activity?.Fail(exception);
             exception.IdempotencyKey = key;
             throw;
         }

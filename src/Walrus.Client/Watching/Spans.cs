@@ -8,6 +8,10 @@ internal static class Spans
     /// <summary>Names the span of the request that is being handled, in place of its method and route.</summary>
     public static void NameRequest(string operation) => Activity.Current?.SetTag("walrus.operation", operation);
 
+    /// <summary>Marks a span as failed. It gets only the error's type, because the text may quote a file's name or a secret.</summary>
+    public static void Fail(this Activity span, Exception exception) =>
+        span.SetStatus(ActivityStatusCode.Error).SetTag("error.type", exception.GetType().FullName);
+
     /// <summary>Runs a step in a span of its own, which records whether the step has failed.</summary>
     /// <param name="name">The span's name.</param>
     /// <param name="step">The work to trace.</param>
@@ -23,7 +27,7 @@ internal static class Spans
         }
         catch (Exception exception) when (span is not null)
         {
-            span.SetStatus(ActivityStatusCode.Error, exception.Message);
+            span.Fail(exception);
             throw;
         }
     }

@@ -169,7 +169,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         catch (Exception exception)
         {
             // Do not log the failure here. The uploader retries over HTTP, and that request logs the failure and returns its cause.
-            trace?.SetStatus(ActivityStatusCode.Error, exception.Message);
+            trace?.Fail(exception);
             return null;
         }
     }
@@ -184,7 +184,7 @@ public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNo
         catch (Exception exception)
         {
             // The uploader retries over HTTP, where the failure is logged and its cause is returned.
-            trace?.SetStatus(ActivityStatusCode.Error, exception.Message);
+            trace?.Fail(exception);
             return null;
         }
     }

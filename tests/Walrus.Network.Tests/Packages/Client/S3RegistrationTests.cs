@@ -85,7 +85,7 @@ public sealed class S3RegistrationTests(NetworkFixture fixture) : NetworkTest(fi
         public override void OnEnd(Activity data)
         {
             if (bucket.Equals(data.GetTagItem("aws.s3.bucket")))
-                Ended.Enqueue($"{data.DisplayName} {data.GetTagItem("error.type")}");
+                Ended.Enqueue($"{data.DisplayName} {data.GetTagItem("error.type")}{data.StatusDescription}");
         }
     }
 }

@@ -63,6 +63,45 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     }
 
     [Fact]
+    public async Task No_span_has_an_objects_key_a_files_name_or_a_query()
+    {
+        const string Private = "salaries";
+        string gateway = $"{network.Gateway.BaseAddress}", s3 = network.S3.Variables["AWS_ENDPOINT_URL"];
+        string[] lines =
+        [
+            $"GET {s3}/missing/{Private}.csv", $"GET {s3}/missing?prefix={Private}", $"GET {s3}/missing/a?{Private}",
+            $"GET {s3}/missing/a?AWSAccessKeyId={Private}&Expires=1&Signature={Private}", $"GET {s3}/missing/{Private}?versionId=wrong",
+            $"GET {gateway}v1/blobs/by-quilt-id/{UnknownBlob}/{Private}.csv", $"GET {gateway}v1/blobs/{Private}",
+            $"GET {gateway}{Private}", $"GET http://127.0.0.1:{network.DashboardPort}/buckets/missing/{Private}",
+        ];
+        foreach ((string line, Caller caller) in await Task.WhenAll(lines.Select(SendTracedAsync)))
+        {
+            await WaitForRequestAsync(caller);
+
+            // The bytes also have the fields that the tests do not decode, such as the status and the events.
+            IEnumerable<TracedSpan> trace = network.Collector.Spans.Where(span => span.Trace == caller.Trace);
+            Assert.All(trace, span => Assert.False(span.Span.ToByteString().ToStringUtf8().Contains(Private), $"{line}: {span.Span}"));
+        }
+
+        static async Task<(string, Caller)> SendTracedAsync(string line)
+        {
+            Caller caller = new();
+            await SendAsync(line, caller);
+            return (line, caller);
+        }
+    }
+
+    [Fact]
+    public async Task A_read_names_its_route_and_its_blob()
+    {
+        Caller caller = new();
+        await SendAsync($"GET {network.Gateway.BaseAddress}v1/blobs/{UnknownBlob}", caller);
+
+        TracedSpan read = await WaitForRequestAsync(caller);
+        Assert.Equal(("/v1/blobs/{blob_id}", UnknownBlob), (read.Text("http.route"), read.Text("walrus.blob")));
+    }
+
+    [Fact]
     public async Task A_node_names_the_request_of_a_caller_that_is_traced()
     {
         Caller caller = new();
