@@ -13,6 +13,9 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
     /// <summary>Whether the mount exposes only a subfolder of its file system, as is common for services and containers.</summary>
     public bool IsSubfolder { get; init; }
 
+    /// <summary>What is mounted, such as /dev/sdb1 or tmpfs. Null if this is not Linux.</summary>
+    public string? Source { get; init; }
+
     /// <summary>Finds the mount of a folder, which need not exist. This reads the system's mount table, so cache the result.</summary>
     public static Mount Of(string folder)
     {
@@ -55,9 +58,11 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
         int separator = Array.IndexOf(fields, "-");
         (string type, string source) = (fields[separator + 1], fields[separator + 2]);
         string fileSystem = type == "zfs" ? source.Split('/')[0] : fields[2];
-        string point = OctalEscape().Replace(fields[4], static escape => $"{(char)Convert.ToInt32(escape.Value[1..], 8)}");
-        return new Mount(point, fileSystem, fileSystem) { IsSubfolder = fields[3] != "/" };
+        return new Mount(Unescape(fields[4]), fileSystem, fileSystem) { IsSubfolder = fields[3] != "/", Source = Unescape(source) };
     }
+
+    private static string Unescape(string field) =>
+        OctalEscape().Replace(field, static escape => $"{(char)Convert.ToInt32(escape.Value[1..], 8)}");
 
     private static Mount At(string point) => new(point, point, point);
 
