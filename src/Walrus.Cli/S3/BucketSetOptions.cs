@@ -97,10 +97,12 @@ internal sealed class BucketSetOptions
 
         if (parsed.GetValue(_versioning) is { } versioning)
         {
-            bool endsUndo = versioning != "on" && await FindAsync(s3, bucket, cancellationToken) is { Undo: not null };
+            S3UndoBody? ended = versioning == "on" ? null : (await FindAsync(s3, bucket, cancellationToken))?.Undo;
+            if (ended is { RefusesDeletions: true })
+                throw new CommandFailedException($"The undo of '{bucket}' needs versioning.", "With the root key, add --undo off.");
             XElement document = new("VersioningConfiguration", new XElement("Status", versioning == "on" ? "Enabled" : "Suspended"));
             await s3.SetBucketAsync(bucket, "versioning", $"{document}", cancellationToken);
-            report.Add("versioning", versioning).Add("undo", endsUndo ? UndoPeriod.Off : null);
+            report.Add("versioning", versioning).Add("undo", ended is null ? null : UndoPeriod.Off);
         }
 
         if (parsed.GetValue(_origins) is { } origins)

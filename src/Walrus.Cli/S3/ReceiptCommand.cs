@@ -12,24 +12,20 @@ internal static class ReceiptCommand
 {
     public static Command Create(CommandConsole console)
     {
-        Argument<string> name = new Argument<string>("OBJECT") { Description = "The object, as BUCKET/KEY or s3://BUCKET/KEY." }
-            .Accept(static text => Split(text) is [{ Length: > 0 }, { Length: > 0 }], "BUCKET/KEY");
+        Argument<string> name = ObjectPath.CreateArgument();
         Option<string> version = new("--version-id") { Description = "The version; the latest if not given.", HelpName = "ID" };
         Option<string> file =
             new Option<string>("--out") { Description = "File to write.", HelpName = "FILE", Required = true }.AcceptOutputPath();
         Command command = new("receipt", "Saves a proof that a version in compliance mode cannot be deleted.") { name, version, file };
         return command.Calls(console, async (s3, parsed, cancellationToken) =>
         {
-            string[] parts = Split(parsed.GetRequiredValue(name));
+            (string bucket, string key) = ObjectPath.Split(parsed.GetRequiredValue(name));
             using OutputFile output = new(parsed.GetRequiredValue(file));
-            S3ReceiptBody receipt = await s3.GetReceiptAsync(parts[0], parts[1], parsed.GetValue(version), cancellationToken);
+            S3ReceiptBody receipt = await s3.GetReceiptAsync(bucket, key, parsed.GetValue(version), cancellationToken);
             await JsonSerializer.SerializeAsync(output.Stream, receipt, S3Json.Default.S3ReceiptBody, cancellationToken);
             output.Finish();
             return new FieldReport().Add("receipt", parsed.GetValue(file)).Add("versionId", receipt.VersionId)
                 .Add("blobs", receipt.Proofs.Length);
         });
     }
-
-    private static string[] Split(string name) =>
-        (name.StartsWith("s3://", StringComparison.Ordinal) ? name["s3://".Length..] : name).Split('/', 2);
 }

@@ -9,8 +9,6 @@ namespace Walrus.Cli.S3;
 /// <summary><c>walrus s3 rewind</c>: prints what differs from an earlier moment, asks, and has the server put it back.</summary>
 internal sealed class RewindCommand(CommandConsole console)
 {
-    private const string Scheme = "s3://";
-
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(3);
 
     private readonly Argument<string> _target = new("BUCKET[/PREFIX]") { Description = "The bucket, or its keys with this prefix." };
@@ -29,14 +27,9 @@ internal sealed class RewindCommand(CommandConsole console)
         new Command("rewind", "Puts a bucket's objects back to an earlier moment, and removes nothing. Needs the root key.")
             { _target, _to, _dryRun, _yes }.Calls(console, RunAsync);
 
-    private static string Quote(string word) =>
-        word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "/._-:".Contains(letter)) ? word : S3Environment.Quote(word);
-
     private async Task<IReport> RunAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)
     {
-        string target = parsed.GetRequiredValue(_target);
-        string[] path = (target.StartsWith(Scheme, StringComparison.Ordinal) ? target[Scheme.Length..] : target).Split('/', 2);
-        (string bucket, string prefix) = (path[0], path.ElementAtOrDefault(1) ?? "");
+        (string bucket, string prefix) = ObjectPath.Split(parsed.GetRequiredValue(_target));
         (S3RewindOrder order, string reading) = RewindTime.Read(parsed.GetRequiredValue(_to), console.Clock.LocalTimeZone);
 
         S3RewindBody plan = await FinishAsync(
@@ -49,6 +42,7 @@ internal sealed class RewindCommand(CommandConsole console)
             .Add("bring back", plan.BroughtBack).Add("replace", plan.Replaced).Add("hide", plan.Hidden)
             .Add("unchanged", plan.Keys - plan.Changes - plan.Skipped).Add("skip", plan.Skipped > 0 ? plan.Skipped : (long?)null)
             .Add("lock", plan.BroughtBack + plan.Replaced > 0 ? plan.Lock : null)
+            .Add("deleted early", plan.DeletedEarly is { } deleted ? RewindTime.FormatSecond(deleted) : null)
             .Add("repeat with", CommandFor(parsed, plan.To));
         if (parsed.Has(_dryRun) || plan.Changes == 0)
             return report;
@@ -101,6 +95,13 @@ internal sealed class RewindCommand(CommandConsole console)
     {
         if (plan.Keys == 0 && plan.Prefix is not "")
             await console.Error.WriteLineAsync($"warning: No key starts with '{plan.Prefix.Visible()}'.");
+        if (plan.DeletedEarly is not null)
+        {
+            await console.Error.WriteLineAsync(
+                "warning: The root key has deleted versions of this bucket early since that moment. They cannot come back, and an object "
+                + "whose version of that time is gone is hidden.");
+        }
+
         if (!plan.HasUndo)
         {
             await console.Error.WriteLineAsync(
@@ -111,6 +112,6 @@ internal sealed class RewindCommand(CommandConsole console)
     private string CommandFor(ParseResult parsed, DateTimeOffset time)
     {
         string[] words = [parsed.GetRequiredValue(_target), _to.Name, RewindTime.Format(time), .. S3Locator.Repeat(parsed)];
-        return $"walrus s3 rewind {string.Join(' ', words.Select(Quote))}";
+        return $"walrus s3 rewind {string.Join(' ', words.Select(ShellWord.Quote))}";
     }
 }

@@ -21,6 +21,7 @@ internal static class S3Command
         KeyCommand.Create(console),
         new Command("bucket", "Creates, changes and lists buckets.") { CreateBucket(console), SetBucket(console), ListBuckets(console) },
         new RewindCommand(console).Create(),
+        DeleteVersionCommand.Create(console),
         new Command("status", "Shows what is stored, how much more fits, conversions, costs, the last snapshot and holds.")
             .Calls(console, static async (s3, _, stop) => StatusReports.Summarize(await s3.GetStatusAsync(stop))),
         new Command("snapshot", "Saves all names and keys on the network now.")
@@ -138,6 +139,7 @@ internal static class S3Command
         "MalformedPolicy" => "Correct the policy, and run the command again.",
         "NoSuchHold" => "`walrus s3 status` shows the holds.",
         "RewindRefused" => "`walrus s3 status` shows how far back each bucket with undo reaches.",
+        "NoSuchVersion" => "`mc ls --versions` and `aws s3api list-object-versions` show the ids.",
         "NoSuchWebhook" => "`walrus s3 status` shows the webhooks.",
         "NoSuchEntity" or "EntityAlreadyExists" => "`walrus s3 key list` shows the keys.",
         "DatabaseIsCurrent" or "NoSuchSnapshot" or "QuotaExceeded" => "`walrus s3 status` shows the account and the last snapshot.",

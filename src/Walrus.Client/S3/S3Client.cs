@@ -231,6 +231,13 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             await SendAsync(HttpMethod.Put, $"/_walrus/undo{PathOf(bucket)}", [("period", UndoPeriod.Format(period))], cancellationToken));
     }
 
+    /// <summary>Deletes a version for good, even if undo keeps it.</summary>
+    public async Task DeleteVersionAsync(string bucket, string key, string version, CancellationToken cancellationToken)
+    {
+        (string, string?)[] query = [("key", key), ("versionId", version)];
+        RequireEmpty(await RequireRouteAsync(SendAsync(HttpMethod.Delete, $"/_walrus/versions{PathOf(bucket)}", query, cancellationToken)));
+    }
+
     /// <summary>Checks that a bucket can be rewound, and fixes the moment. This changes nothing.</summary>
     public async Task<S3RewindBody> BeginRewindAsync(string bucket, S3RewindOrder order, CancellationToken cancellationToken)
     {
@@ -384,6 +391,19 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         id.Length > 0 && id.All(static letter => letter is > ' ' and <= '~' and not ('/' or ','))
             ? id
             : throw new S3ClientException("InvalidArgument", "An access key is one word of ASCII characters, without slashes or commas.");
+
+    /// <summary>Waits for a call that release 1.6 has added, and explains the answer of an older server.</summary>
+    private static async Task<T> RequireRouteAsync<T>(Task<T> call)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (S3ClientException ex) when (ex.Code == "MethodNotAllowed")
+        {
+            throw new S3ClientException("UpgradeIncomplete", "This needs release 1.6 in every process of the server.", ex);
+        }
+    }
 
     /// <summary>Throws if the server is too old for encodings, because it would ignore the header.</summary>
     private async Task RequireEncodingsAsync(CancellationToken cancellationToken)

@@ -28,8 +28,11 @@ internal static class UndoPeriod
     public static string Format(TimeSpan period) => period == TimeSpan.Zero ? Off : $"{(long)period.TotalSeconds}s";
 }
 
-/// <summary>The undo setting of a bucket. <c>Reach</c> is the earliest time to which the bucket can be rewound.</summary>
-internal sealed record S3UndoBody(long Seconds, DateTimeOffset Reach)
+/// <summary>The undo setting of a bucket.</summary>
+/// <param name="Seconds">The period.</param>
+/// <param name="Reach">The earliest time to which the bucket can be rewound.</param>
+/// <param name="RefusesDeletions">Whether the caller's S3 requests cannot delete versions early.</param>
+internal sealed record S3UndoBody(long Seconds, DateTimeOffset Reach, bool RefusesDeletions = false)
 {
     /// <summary>Formats the reach. It is rounded up to the minute, so that a rewind to the time shown is not refused.</summary>
     public string DescribeReach() => HumanText.Time(Reach.AddTicks(TimeSpan.TicksPerMinute - 1));
@@ -52,6 +55,9 @@ internal sealed record S3RewindOrder(string Prefix = "", DateTimeOffset? To = nu
 internal sealed record S3RewindBody(
     long BucketId, string Prefix, DateTimeOffset To, DateTimeOffset Began, long LastId, bool HasUndo, string? Lock = null)
 {
+    /// <summary>The second in which the root key last deleted a version of the bucket early, unless that was before the moment.</summary>
+    public DateTimeOffset? DeletedEarly { get; init; }
+
     /// <summary>The last key that was visited, or null before the first step.</summary>
     public string? After { get; init; }
 
@@ -74,4 +80,8 @@ internal sealed record S3RewindBody(
 
     [JsonIgnore]
     public long Changes => BroughtBack + Replaced + Hidden;
+
+    /// <summary>Returns this rewind before its first key.</summary>
+    public S3RewindBody Restart() =>
+        this with { After = null, IsComplete = false, Keys = 0, BroughtBack = 0, Replaced = 0, Hidden = 0, Skipped = 0, RowBytes = 0 };
 }

@@ -91,6 +91,9 @@ public abstract class BucketComponent : S3Component
 
     private protected bool MayWrite => Details is not null && !Session.Status.Key.ReadOnly;
 
+    /// <summary>Whether the bucket has versions that the viewer can delete, which undo may forbid.</summary>
+    private protected bool MayDeleteVersions => Bucket.Versioning is not null && Details?.Undo is not { RefusesDeletions: true };
+
     private protected bool MayConfigure => MayWrite && Session.Status.Key.Bucket is null;
 
     private protected static string FolderOf(string key) => key[..(key.LastIndexOf('/') + 1)];

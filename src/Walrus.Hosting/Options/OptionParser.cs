@@ -153,6 +153,7 @@ internal sealed class OptionParser(IConfiguration configuration)
         Webhooks = WebhookOptions.Read(configuration),
         Encoding = Get(OptionTable.S3Encoding) ?? BucketEncoding.Full,
         Undo = Get(OptionTable.S3Undo) ?? TimeSpan.Zero,
+        HasStrictUndo = Get(OptionTable.S3StrictUndo),
         InlineBytes = Get(OptionTable.S3Inline),
         Day = Get(OptionTable.S3Day),
         RootKey = (Get(OptionTable.S3AccessKey), Get(OptionTable.S3SecretKey)) switch

@@ -270,6 +270,9 @@ internal static class OptionTable
     public static readonly TypedOption<TimeSpan?> S3Undo = Optional(
         "s3-undo", new ValueFormat<TimeSpan?>(UndoPeriod.Expected, UndoPeriod.TryParse), UndoPeriod.Off,
         "how long new private buckets keep deleted and overwritten objects for `walrus s3 rewind`");
+    public static readonly TypedOption<bool?> S3StrictUndo = Optional(
+        "s3-strict-undo", Flag, "false; true for a new `walrus serve`",
+        "in a bucket with undo, not even the root key's S3 requests may delete versions, suspend versioning or delete it").AsGuard();
     public static readonly TypedOption<IReadOnlyList<DeclaredBucket>?> S3Buckets = Optional(
         "s3-buckets", new ValueFormat<IReadOnlyList<DeclaredBucket>?>(DeclaredBucket.Expected, DeclaredBucket.TryParseList), "none",
         "buckets that are created at the start if they are missing, each with optional settings");

@@ -8,6 +8,7 @@ using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Tls;
+using Walrus.Ledger.Releases;
 using Walrus.S3;
 using Walrus.Storage.Devices;
 
@@ -19,7 +20,7 @@ namespace Walrus.Hosting.Serving;
 /// </summary>
 internal sealed class ServePlan(ServeRequest request, IConfigurationManager configuration, TimeProvider time)
 {
-    private const string SelfSignedOption = "self-signed", Release = "1.5";
+    private const string SelfSignedOption = "self-signed";
 
     // With fewer nodes than this, a compact blob cannot survive the failure of any node.
     private const int NodesForCompact = 4;
@@ -29,6 +30,11 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
 
     /// <summary>The options that apply only to the current run of the server, and are therefore not saved.</summary>
     public static readonly string[] ForOneStart = ["disks-were-replaced", "ledger-was-restored", "take-over", "clock-catch-up"];
+
+    private static readonly Release OfStrictUndo = new(1, 6);
+
+    // A build carries the last release's number until the next is made, but its servers already get the defaults of the next.
+    private static readonly Release Founder = Release.Max(Release.Current, OfStrictUndo);
 
     private static readonly string[] CertificateOptions = ["tls-cert", "tls-key"];
 
@@ -56,7 +62,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         {
             SelfSigned = used,
             UnusedAuthority = used is null ? known : null,
-            FoundedBy = before is null ? Release : before.FoundedBy,
+            FoundedBy = before is null ? $"{Founder}" : before.FoundedBy,
             Variables = ListVariables(),
         };
         ServerOptions options = Parse(folder, settings);
@@ -276,10 +282,12 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         : nodes >= NodesForCompact ? "compact"
         : "full";
 
-    /// <summary>Lists the defaults that would change the behavior of a server that release 1.4 founded.</summary>
+    /// <summary>Lists the defaults that would change the behavior of a server that an earlier release founded.</summary>
     private Dictionary<string, string> ListNewDefaults(ServeSettings settings)
     {
         Dictionary<string, string> defaults = new() { ["open-gateway"] = "false" };
+        if (Release.Parse(settings.FoundedBy) >= OfStrictUndo)
+            defaults["s3-strict-undo"] = "true";
         if (configuration[OptionTable.Bind.Option.Key] is null && Socket.OSSupportsIPv6)
             defaults["s3-bind"] = defaults["dashboard-bind"] = $"{IPAddress.IPv6Any}";
 

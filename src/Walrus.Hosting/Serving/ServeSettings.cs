@@ -29,7 +29,7 @@ internal sealed record ServeSettings(string[] Disks, SortedDictionary<string, st
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SelfSignedCertificate? UnusedAuthority { get; init; }
 
-    /// <summary>The release that founded the server, or null for 1.4. Such a server keeps the defaults of 1.4.</summary>
+    /// <summary>The release that founded the server, or null for 1.4. A server keeps the defaults of that release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? FoundedBy { get; init; }
 

@@ -71,6 +71,9 @@ internal sealed record BucketSettings
 
     public RewindLease? Rewind { get; init; }
 
+    /// <summary>The last time at which the root key deleted a version that undo was keeping.</summary>
+    public DateTimeOffset? LastEarlyDeletion { get; init; }
+
     public bool HasLock { get; init; }
 
     public DefaultRetention? DefaultRetention { get; init; }

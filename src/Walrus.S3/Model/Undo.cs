@@ -58,21 +58,11 @@ internal static class UndoRules
         return settings.Undo is { } undo && !settings.IsRewinding(now) && ended <= now - undo.Period && undo.Since <= now - undo.Period;
     }
 
-    /// <summary>Throws if only the root key may delete this version. Deleting a key's latest marker would change its history too.</summary>
-    public static void RequireUnprotected(this Bucket bucket, ObjectSummary version, DateTimeOffset now)
-    {
-        if (bucket.Settings.Undo is not null && (version.Superseded is null || !bucket.Settings.HasOutlivedUndo(version, now)))
-            throw bucket.RefuseForUndo("delete a version early");
-    }
-
-    public static S3Exception RefuseForUndo(this Bucket bucket, string action) => S3Exception.AccessDenied(
-        $"The bucket '{bucket.Name}' keeps old versions for {DescribePeriod(bucket)}, so only the root key may {action}.");
-
     /// <summary>Tells a user whose upload does not fit how to free the space of old versions. Null if the bucket has no undo.</summary>
     public static string? AdviseOnUndo(this Bucket bucket) => bucket.Settings.Undo is null
         ? null
-        : $"Deleted and overwritten objects of '{bucket.Name}' keep their space for {DescribePeriod(bucket)}. The root key frees it by "
-        + $"deleting old versions, or with a shorter period: 'walrus s3 bucket set {bucket.Name} --undo DURATION'.";
+        : $"Deleted and overwritten objects of '{bucket.Name}' keep their space for {DescribePeriod(bucket)}. The root key frees it with "
+        + $"'walrus s3 delete-version', or with a shorter period: 'walrus s3 bucket set {bucket.Name} --undo DURATION'.";
 
     private static string DescribePeriod(Bucket bucket) => HumanText.Duration(bucket.Settings.GetUndoPeriod());
 }

@@ -120,6 +120,8 @@ internal sealed class S3Routes(
         ("PUT", ["quotas", string bucket]) => Route("SetQuota", S3Action.Administer, request => management.SetQuotaAsync(request, bucket)),
         ("PUT", ["encodings", string bucket]) =>
             Route("SetEncoding", S3Action.Administer, request => buckets.SetEncodingAsync(request, bucket)),
+        ("DELETE", ["versions", string bucket]) =>
+            Route("DeleteVersion", S3Action.Administer, request => deletes.DeleteVersionAsync(request, bucket)),
         ("PUT", ["undo", string bucket]) => Route("SetUndo", S3Action.Administer, request => undo.SetPeriodAsync(request, bucket)),
         ("POST", ["rewinds", string bucket]) => Route("Rewind", S3Action.Administer, request => undo.BeginRewindAsync(request, bucket)),
         ("POST", ["rewinds", string bucket, "count"]) => Route("Rewind", S3Action.Administer, request => undo.CountAsync(request, bucket)),

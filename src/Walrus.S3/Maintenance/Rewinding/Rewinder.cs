@@ -39,7 +39,8 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
 
         S3RewindBody rewind = new(bucket.Id, order.Prefix, to, began, lastId, bucket.Settings.Undo is not null, DescribeLock(bucket));
         RequirePossible(bucket, rewind);
-        return rewind;
+        DateTimeOffset? deleted = bucket.Settings.LastEarlyDeletion;
+        return rewind with { DeletedEarly = deleted?.AddSeconds(1) > to ? deleted : null };
     }
 
     /// <summary>Counts what would change among the next keys.</summary>
@@ -53,7 +54,7 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
         {
             if (rewind.Changes > 0)
                 await RequireRoomAsync(rewind.RowBytes, cancellationToken);
-            rewind = new S3RewindBody(rewind.BucketId, rewind.Prefix, rewind.To, rewind.Began, rewind.LastId, rewind.HasUndo, rewind.Lock);
+            rewind = rewind.Restart();
         }
 
         S3RewindBody next = rewind;

@@ -89,8 +89,8 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
     public async Task DeleteAsync(S3Request request)
     {
         // Otherwise a stolen key could replace an empty bucket with one that has no undo.
-        if (request.Bucket.Settings.Undo is not null && request.Caller.Key?.IsRoot != true)
-            throw request.Bucket.RefuseForUndo("delete it");
+        if (setup.Settings.Restrains(request.Caller, request.Bucket))
+            throw UndoGuard.Refuse(request.Bucket, "delete the bucket");
         await catalog.WriteAsync(db => db.DeleteBucketAsync(request.Bucket), request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }

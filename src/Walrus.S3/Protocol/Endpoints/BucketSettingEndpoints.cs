@@ -97,7 +97,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
             Field("Status", request.Bucket.Settings.Versioning is not Versioning.Off and var state ? $"{state}" : null)))
         {
             Put = S3Action.PutBucketVersioning,
-            Read = ReadVersioning,
+            Read = request => ReadVersioning(request, setup.Settings),
         },
         ["object-lock"] = new(
             S3Action.GetBucketObjectLockConfiguration, Answer("object-lock", "ObjectLockConfigurationNotFoundError", DescribeLock))
@@ -290,7 +290,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         Field("BlockPublicAcls", block.BlockPublicAcls), Field("IgnorePublicAcls", block.IgnorePublicAcls),
         Field("BlockPublicPolicy", block.BlockPublicPolicy), Field("RestrictPublicBuckets", block.RestrictPublicBuckets));
 
-    private static Func<Bucket, BucketSettings> ReadVersioning(S3Request request)
+    private static Func<Bucket, BucketSettings> ReadVersioning(S3Request request, S3Settings server)
     {
         XElement xml = Parse(request.Document, "VersioningConfiguration");
         if (xml.Text("MfaDelete") == "Enabled")
@@ -313,7 +313,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
             var settings when state == Versioning.Enabled => settings with { Versioning = state },
             { HasLock: true } =>
                 throw new S3Exception(409, "InvalidBucketState", "A bucket with an object lock cannot suspend versioning."),
-            { Undo: not null } when request.Caller.Key is not { IsRoot: true } => throw bucket.RefuseForUndo("suspend versioning"),
+            _ when server.Restrains(request.Caller, bucket) => throw UndoGuard.Refuse(bucket, "suspend versioning"),
 
             // Overwritten objects are no longer kept, so the bucket can no longer promise undo.
             var settings => settings with { Versioning = state, Undo = null },

@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using Walrus.Grains.Time;
+using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
@@ -16,7 +17,7 @@ internal interface IEmergencySpace
 }
 
 /// <summary>Deletes keys and versions, one at a time or in bulk.</summary>
-internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock clock, IEmergencySpace? emergencySpace = null)
+internal sealed class DeleteEndpoints(S3Setup setup, CatalogDatabase catalog, NetworkClock clock, IEmergencySpace? emergencySpace = null)
 {
     public async Task DeleteAsync(S3Request request)
     {
@@ -47,6 +48,23 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock cloc
             for (int index = 0; index < entries.Length; index++)
                 results[index] ??= await DeleteEntryAsync(db, request, entries[index]);
         }
+    }
+
+    /// <summary>Serves <c>walrus s3 delete-version</c>, which undo does not refuse. A lock still does.</summary>
+    public async Task DeleteVersionAsync(S3Request request, string name)
+    {
+        if (request.Parameter("key") is not { Length: > 0 } key || request.Version is not { } version)
+            throw S3Exception.InvalidArgument("The query needs a key and a versionId.");
+        emergencySpace?.ReleaseForDeletion();
+        await catalog.WriteAsync(
+            async db =>
+            {
+                Bucket bucket = await db.GetBucketAsync(name);
+                StoredObject target = await db.FindVersionAsync(bucket, key, version) ?? throw S3Exception.NoSuchVersion(key, version);
+                await RemoveAsync(db, request, bucket, target, clock.Calendar.GetUtcNow(), bypassesGovernance: false);
+            },
+            request.Aborted);
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
     /// <summary>Deletes one entry. A rejected entry changes nothing, so it does not affect the others.</summary>
@@ -85,12 +103,28 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock cloc
         if (target is null)
             return null;
 
-        if (request.Caller.Key is not { IsRoot: true })
-            state.Bucket.RequireUnprotected(target.Summary, now);
-        await db.DeleteVersionAsync(state.Bucket, target, now, entry.Permit.BypassesGovernance);
-        bool mayReveal = target.Summary.Superseded is null && state.Bucket.Settings.Versioning != Versioning.Off;
-        StoredObject? revealed = mayReveal ? (await db.FindKeyAsync(state.Bucket, entry.Key)).Current : null;
-        db.Events.AddDeletion(state.Bucket, target.Summary, request.EventOrigin, revealed);
+        if (setup.Settings.Restrains(request.Caller, state.Bucket) && state.Bucket.KeepsForUndo(target.Summary, now))
+            throw UndoGuard.RefuseDeletion(state.Bucket, target.Summary);
+        await RemoveAsync(db, request, state.Bucket, target, now, entry.Permit.BypassesGovernance);
         return target.Summary.IsMarker ? target.Summary : null;
+    }
+
+    private static async Task RemoveAsync(
+        SqlSession db, S3Request request, Bucket bucket, StoredObject target, DateTimeOffset now, bool bypassesGovernance)
+    {
+        await db.DeleteVersionAsync(bucket, target, now, bypassesGovernance);
+        bool mayReveal = target.Summary.Superseded is null && bucket.Settings.Versioning != Versioning.Off;
+        StoredObject? revealed = mayReveal ? (await db.FindKeyAsync(bucket, target.Summary.Key)).Current : null;
+        db.Events.AddDeletion(bucket, target.Summary, request.EventOrigin, revealed);
+        if (bucket.KeepsForUndo(target.Summary, now))
+            await RecordEarlyDeletionAsync(db, bucket, now);
+    }
+
+    /// <summary>Lets later rewinds warn of the gap. The time has whole seconds, so that a purge seldom rewrites the settings.</summary>
+    private static async Task RecordEarlyDeletionAsync(SqlSession db, Bucket bucket, DateTimeOffset now)
+    {
+        DateTimeOffset second = DateTimeOffset.FromUnixTimeSeconds(now.ToUnixTimeSeconds());
+        if (bucket.Settings.LastEarlyDeletion is not { } last || last < second)
+            await db.SaveSettingsAsync(bucket, bucket.Settings with { LastEarlyDeletion = second });
     }
 }

@@ -48,7 +48,10 @@ internal sealed class StatusEndpoint(
         List<S3BucketBody> buckets = [];
         var own = SelectListable(request.Permit.Question, await db.ListBucketsAsync()).ToDictionary(static bucket => bucket.Id);
         foreach (Bucket bucket in own.Values)
-            buckets.Add(await DescribeAsync(db, bucket, usage.GetValueOrDefault(bucket.Id) ?? new(), spaceByBucket?[bucket.Id].ToList()));
+        {
+            BucketUsage used = usage.GetValueOrDefault(bucket.Id) ?? new();
+            buckets.Add(await DescribeAsync(db, request.Caller, bucket, used, spaceByBucket?[bucket.Id].ToList()));
+        }
 
         long units = BucketUsage.Sum(usage.Values).Units;
         bool isRoot = request.Caller.Key!.IsRoot;
@@ -85,7 +88,7 @@ internal sealed class StatusEndpoint(
         });
     }
 
-    private async Task<S3BucketBody> DescribeAsync(SqlSession db, Bucket bucket, BucketUsage used, List<SpaceRow>? space)
+    private async Task<S3BucketBody> DescribeAsync(SqlSession db, Caller caller, Bucket bucket, BucketUsage used, List<SpaceRow>? space)
     {
         ((long objects, long bytes), (long versions, long versionBytes)) = await db.MeasureAsync(bucket);
         (long uploads, long uploadBytes) = await db.MeasureUploadsAsync(bucket);
@@ -98,7 +101,7 @@ internal sealed class StatusEndpoint(
             Encoding = bucket.Encoding.ToName(),
             Size = new S3SizeBody(objects, bytes, versions, versionBytes),
             Undo = bucket.Settings.FindReach(clock.Calendar.GetUtcNow()) is { } reach
-                ? new S3UndoBody((long)bucket.Settings.GetUndoPeriod().TotalSeconds, reach)
+                ? new S3UndoBody((long)bucket.Settings.GetUndoPeriod().TotalSeconds, reach, setup.Settings.Restrains(caller, bucket))
                 : null,
             OpenUploads = uploads,
             UploadBytes = uploadBytes,

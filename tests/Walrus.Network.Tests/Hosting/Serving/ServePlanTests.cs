@@ -61,6 +61,25 @@ public sealed class ServePlanTests : IDisposable
             new OlderDefaults(options).ReadOutlookAsync(CancellationToken.None);
     }
 
+    [Theory, InlineData(null, null), InlineData("1.5", null), InlineData("1.6", true), InlineData("1.10", true)]
+    public void Undo_is_strict_on_the_servers_that_release_1_6_or_a_later_one_founded(string? founder, bool? isStrict)
+    {
+        new ServeSettings(_site.Disks("a"), new() { ["nodes"] = "4" }) { FoundedBy = founder }.Save(_site.Folder);
+
+        Assert.Equal(isStrict, _site.Start(_site.Request([])).S3Settings.HasStrictUndo);
+        Assert.Equal(founder, ServeSettings.Find(_site.Folder)!.FoundedBy);
+    }
+
+    [Fact]
+    public void A_new_server_keeps_strict_undo_until_the_operator_turns_it_off()
+    {
+        Assert.True(_site.Start(_site.Request(_site.Disks("a"))).S3Settings.HasStrictUndo);
+        Assert.True(_site.Start(_site.Request([])).S3Settings.HasStrictUndo);
+
+        _site.Start(_site.Request([], "s3-strict-undo", "false"));
+        Assert.False(_site.Plan(_site.Request([])).S3Settings.HasStrictUndo);
+    }
+
     [Fact]
     public void The_only_folder_of_a_new_server_is_created_if_its_path_is_relative()
     {

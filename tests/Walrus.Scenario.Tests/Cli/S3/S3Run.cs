@@ -10,12 +10,10 @@ internal static class S3Run
 {
     public static Task<CliRun> OfAsync(params string[] arguments) => OfAsync(TimeProvider.System, arguments);
 
-    public static Task<CliRun> OfAsync(TimeProvider clock, string[] arguments) => Task.Run(() =>
-    {
-        using StringWriter output = new(), error = new();
-        using CommandConsole console = new(output, error, errorIsTerminal: false, clock);
-        return new CliRun(CommandLine.Run(["s3", .. arguments], console), output.ToString(), error.ToString());
-    });
+    public static Task<CliRun> OfAsync(TimeProvider clock, string[] arguments) => OfAsync(clock, answer: null, arguments);
+
+    /// <summary>Runs a command as at a terminal, and gives this answer to every question.</summary>
+    public static Task<CliRun> AnsweringAsync(string answer, params string[] arguments) => OfAsync(TimeProvider.System, answer, arguments);
 
     /// <summary>Runs a command that must succeed against a test network, and returns its output.</summary>
     public static async Task<string> RunS3Async(this WalrusNetwork network, params string[] arguments)
@@ -47,4 +45,11 @@ internal static class S3Run
         await shell.WaitForExitAsync();
         return new CliRun(shell.ExitCode, said[0], said[1]);
     }
+
+    private static Task<CliRun> OfAsync(TimeProvider clock, string? answer, string[] arguments) => Task.Run(() =>
+    {
+        using StringWriter output = new(), error = new();
+        using CommandConsole console = new(output, error, errorIsTerminal: false, clock) { ReadAnswer = answer is null ? null : () => answer };
+        return new CliRun(CommandLine.Run(["s3", .. arguments], console), output.ToString(), error.ToString());
+    });
 }

@@ -1,7 +1,11 @@
 using System.Net;
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
+using Walrus.Grains.Outlook;
+using Walrus.Hosting.Serving;
+using Walrus.S3.Maintenance;
 using Walrus.Server.Tests.Disks;
 using Walrus.Server.Tests.Recovery;
 
@@ -193,6 +197,35 @@ public sealed class ServedServerTests : IAsyncDisposable
         await RequireAsync("PUT", $"{Plain}/photos");
         await Until("the health names the option", async () =>
             (await _site.Server.Gateway.GetStringAsync(new Uri("/health", UriKind.Relative))).Contains("--s3-request-log"));
+    }
+
+    [Fact]
+    public async Task The_outlook_offers_strict_undo_to_an_older_server_that_has_undo_until_the_operator_decides()
+    {
+        await _site.RestartAsync();
+        await RequireAsync("PUT", $"{Plain}/photos");
+        await _site.StopAsync();
+        (ServeSettings.Find(_site.Folder)! with { FoundedBy = "1.5" }).Save(_site.Folder);
+        await _site.RestartAsync();
+        Assert.Empty(await ReadOffersAsync());
+
+        await RequireAsync("PUT", $"{Plain}/_walrus/undo/photos?period=7d");
+        Assert.Contains("--s3-strict-undo true", Assert.Single(await ReadOffersAsync()).Remedy, StringComparison.Ordinal);
+        await _site.Server.Services.Job("outlook").SettleAsync(CancellationToken.None);
+        await _site.Server.Gateway.WaitForAsync(
+            "the status has the notice",
+            static status => status.Outlook!.Any(static entry => entry is { Name: "s3_strict_undo", Level: OutlookBody.Notice }));
+
+        _site.Options["s3-strict-undo"] = "false";
+        await _site.RestartAsync();
+        Assert.Empty(await ReadOffersAsync());
+
+        async Task<IReadOnlyList<OutlookEntry>> ReadOffersAsync()
+        {
+            BucketMonitor monitor = _site.Server.Services.GetRequiredService<BucketMonitor>();
+            await monitor.MeasureAsync();
+            return await monitor.ReadOutlookAsync(CancellationToken.None);
+        }
     }
 
     [Fact]
