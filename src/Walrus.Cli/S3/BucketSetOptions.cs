@@ -42,6 +42,8 @@ internal sealed class BucketSetOptions
     private readonly Option<string> _undo = CreateUndoOption(
         "Keep deleted and overwritten objects this long for `walrus s3 rewind`, and then remove them. Needs the root key.");
 
+    private readonly Option<string> _yes = SharedOptions.Yes();
+
     private readonly CommandConsole _console;
 
     public BucketSetOptions(CommandConsole console)
@@ -51,7 +53,7 @@ internal sealed class BucketSetOptions
         _versioning.Accept(static text => text is "on" or "suspended", "on or suspended");
         _origins.Accept(static text => text == None || Split(text).All(IsOrigin), "an origin such as https://app.example, or none");
         Command = new Command("set", "Changes a bucket's encoding, quota, undo, versioning or CORS rules.")
-            { _name, _encoding, _quota, _undo, _versioning, _origins };
+            { _name, _encoding, _quota, _undo, _versioning, _origins, _yes };
         Command.Validators.Add(result =>
         {
             if (Array.TrueForAll([_encoding, _quota, _undo, _versioning, _origins], option => result.GetResult(option) is null))
@@ -75,6 +77,10 @@ internal sealed class BucketSetOptions
     public async Task<IReport> ApplyAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)
     {
         string bucket = parsed.GetRequiredValue(_name);
+        TimeSpan? period = UndoPeriod.TryParse(parsed.GetValue(_undo));
+        if (period is not null && await FindAsync(s3, bucket, cancellationToken) is { } before)
+            await UndoChange.ConfirmAsync(_console, s3, before, period.Value, parsed.Has(_yes), cancellationToken);
+
         FieldReport report = new FieldReport().Add("name", bucket);
         if (parsed.GetValue(_encoding) is { } encoding)
         {
@@ -89,10 +95,10 @@ internal sealed class BucketSetOptions
             report.Add("quota", quota);
         }
 
-        if (parsed.GetValue(_undo) is { } undo)
+        if (period is not null)
         {
-            await SetUndoAsync(s3, bucket, UndoPeriod.TryParse(undo)!.Value, cancellationToken);
-            report.Add("undo", undo);
+            await s3.SetUndoAsync(bucket, period.Value, cancellationToken);
+            report.Add("undo", parsed.GetValue(_undo));
         }
 
         if (parsed.GetValue(_versioning) is { } versioning)
@@ -116,22 +122,6 @@ internal sealed class BucketSetOptions
 
     private static async Task<S3BucketBody?> FindAsync(S3Client s3, string bucket, CancellationToken cancellationToken) =>
         Array.Find((await s3.GetStatusAsync(cancellationToken)).Buckets, found => found.Name == bucket);
-
-    private async Task SetUndoAsync(S3Client s3, string bucket, TimeSpan period, CancellationToken cancellationToken)
-    {
-        S3BucketBody? before = await FindAsync(s3, bucket, cancellationToken);
-        await s3.SetUndoAsync(bucket, period, cancellationToken);
-        if (period > TimeSpan.Zero && before is { Undo: null, Size.OldVersions: > 0 and var count })
-        {
-            await _console.Error.WriteLineAsync(
-                $"warning: The bucket already has {HumanText.Count(count, "old version")}. Unless locked, they are removed in "
-                + $"{HumanText.Duration(period)}. `--undo off` keeps them.");
-        }
-        else if (period == TimeSpan.Zero && before is { Undo: not null })
-        {
-            await _console.Error.WriteLineAsync("warning: Versioning stays on, and old versions now stay until they are deleted.");
-        }
-    }
 
     private static long? ParseQuota(string text) =>
         text == None ? 0 : Quantity.TryParseSize(text, out long bytes) && bytes > 0 ? bytes : null;

@@ -20,60 +20,85 @@ internal sealed class RewindCommand(CommandConsole console)
         Required = true,
     }.Accept(RewindTime.IsValid, RewindTime.Expected);
 
+    private readonly Option<string> _onlyDeleted =
+        Flag.Create("--only-deleted", "Only bring back deleted objects, and keep all edits and new objects.");
+
+    private readonly Option<string> _list = Flag.Create("--list", "Name each key that would change in the plan.");
+
+    private readonly Option<string> _asPlanned = NumberOption.Create(
+        "--as-planned", "NUMBER", "Skip the keys that were written after an earlier plan, whose `repeat with` has this number.", 0,
+        long.MaxValue);
+
     private readonly Option<string> _dryRun = Flag.Create("--dry-run", "Only print the plan.");
     private readonly Option<string> _yes = SharedOptions.Yes();
 
     public Command Create() =>
         new Command("rewind", "Puts a bucket's objects back to an earlier moment, and removes nothing. Needs the root key.")
-            { _target, _to, _dryRun, _yes }.Calls(console, RunAsync);
+            { _target, _to, _onlyDeleted, _list, _asPlanned, _dryRun, _yes }.Calls(console, RunAsync);
 
     private async Task<IReport> RunAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)
     {
-        (string bucket, string prefix) = ObjectPath.Split(parsed.GetRequiredValue(_target));
-        (S3RewindOrder order, string reading) = RewindTime.Read(parsed.GetRequiredValue(_to), console.Clock.LocalTimeZone);
-
-        S3RewindBody plan = await FinishAsync(
-            await s3.BeginRewindAsync(bucket, order with { Prefix = prefix }, cancellationToken),
-            step => s3.CountRewindAsync(bucket, step, cancellationToken),
-            static step => $"Compared {HumanText.Count(step.Keys, "key")}");
-        await WarnAsync(plan);
-        FieldReport report = new FieldReport()
-            .Add("bucket", bucket).Add("prefix", prefix is "" ? null : prefix).Add("to", RewindTime.Format(plan.To)).Add("read as", reading)
-            .Add("bring back", plan.BroughtBack).Add("replace", plan.Replaced).Add("hide", plan.Hidden)
-            .Add("unchanged", plan.Keys - plan.Changes - plan.Skipped).Add("skip", plan.Skipped > 0 ? plan.Skipped : (long?)null)
-            .Add("lock", plan.BroughtBack + plan.Replaced > 0 ? plan.Lock : null)
-            .Add("deleted early", plan.DeletedEarly is { } deleted ? RewindTime.FormatSecond(deleted) : null)
-            .Add("repeat with", CommandFor(parsed, plan.To));
-        if (parsed.Has(_dryRun) || plan.Changes == 0)
-            return report;
+        RewindPlan plan = await PlanAsync(s3, parsed, cancellationToken);
+        S3RewindBody counted = plan.Counted;
+        foreach (string warning in plan.ListWarnings())
+            await console.Error.WriteLineAsync($"warning: {warning}");
+        if (counted.BroughtBack > 0 && counted.Changes > counted.BroughtBack)
+            await console.Error.WriteLineAsync("note: This also reverts edits. --only-deleted keeps them, and --list names the keys.");
+        if (parsed.Has(_dryRun) || counted.Changes == 0)
+            return plan.Describe(RepeatCommand(parsed, counted), undo: null);
 
         // The plan has the command that undoes the rewind, because a rewind that is killed prints no result.
-        report.Add("undo with", CommandFor(parsed, plan.Began)).WriteText(console.Error);
-        if (!parsed.Has(_yes) && !console.Ask($"Change {HumanText.Count(plan.Changes, "object")}?"))
+        plan.Describe(RepeatCommand(parsed, counted), CommandFor(parsed, counted.Began)).WriteText(console.Error);
+        if (!parsed.Has(_yes) && !console.Ask($"Change {HumanText.Count(counted.Changes, "object")}?"))
             throw new CommandFailedException("The rewind was not confirmed.", "Nothing was changed.");
 
         await console.Error.WriteLineAsync();
-        S3RewindBody done = await ApplyAsync(s3, bucket, plan, CommandFor(parsed, plan.To), cancellationToken);
+        S3RewindBody done = await ApplyAsync(s3, parsed, plan, cancellationToken);
         return new FieldReport()
             .Add("rewound to", RewindTime.Format(done.To))
             .Add("brought back", done.BroughtBack).Add("replaced", done.Replaced).Add("hidden", done.Hidden).Add("skipped", done.Skipped)
             .Add("undo with", CommandFor(parsed, done.Began));
     }
 
-    private async Task<S3RewindBody> ApplyAsync(
-        S3Client s3, string bucket, S3RewindBody plan, string repeat, CancellationToken cancellationToken)
+    private async Task<RewindPlan> PlanAsync(S3Client s3, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        (string bucket, string prefix) = ObjectPath.Split(parsed.GetRequiredValue(_target));
+        string time = parsed.GetRequiredValue(_to);
+        (S3RewindOrder order, string reading) = RewindTime.Read(time, console.Clock.LocalTimeZone);
+        S3RewindBody begun = await s3.BeginRewindAsync(bucket, order with { Prefix = prefix }, cancellationToken);
+        long lastId = parsed.Number(_asPlanned, otherwise: begun.LastId);
+        if (lastId > begun.LastId)
+            throw new CommandFailedException($"This server has made no plan {lastId}, or was restored since.", "Leave out --as-planned.");
+
+        List<S3RewoundKey>? keys = parsed.Has(_list) ? [] : null;
+        S3RewindBody counted = await FinishAsync(
+            begun with { LastId = lastId }, CountAsync, static step => $"Compared {HumanText.Count(step.Keys, "key")}");
+        return new RewindPlan(bucket, counted, reading, RewindTime.IsWholeSecond(time), keys);
+
+        async Task<S3RewindBody> CountAsync(S3RewindBody step)
+        {
+            step = await s3.CountRewindAsync(bucket, step, cancellationToken, parsed.Has(_onlyDeleted), lists: keys is not null);
+            keys?.AddRange(step.Listed ?? throw new S3ClientException("UpgradeIncomplete", "--list needs release 1.6 in every process."));
+            return step;
+        }
+    }
+
+    private async Task<S3RewindBody> ApplyAsync(S3Client s3, ParseResult parsed, RewindPlan plan, CancellationToken cancellationToken)
     {
         try
         {
             return await FinishAsync(
-                await s3.ApplyRewindAsync(bucket, plan, cancellationToken),
-                step => s3.ApplyRewindAsync(bucket, step, cancellationToken),
-                step => $"Changed {HumanText.Number(step.Changes)} of {HumanText.Count(plan.Changes, "object")}");
+                await StepAsync(plan.Counted), StepAsync,
+                step => $"Changed {HumanText.Number(step.Changes)} of {HumanText.Count(plan.Counted.Changes, "object")}");
         }
         catch (S3ClientException exception)
         {
-            throw new CommandFailedException(exception.Message, $"The rewind is not complete. Once that is resolved, run: {repeat}");
+            throw new CommandFailedException(
+                exception.Message, $"The rewind is not complete. Once that is resolved, run: {RepeatCommand(parsed, plan.Counted)}");
         }
+
+        Task<S3RewindBody> StepAsync(S3RewindBody step) =>
+            s3.ApplyRewindAsync(plan.Bucket, step, cancellationToken, parsed.Has(_onlyDeleted));
     }
 
     /// <summary>Takes steps until the last key, and reports the progress every few seconds.</summary>
@@ -91,27 +116,15 @@ internal sealed class RewindCommand(CommandConsole console)
         return rewind;
     }
 
-    private async Task WarnAsync(S3RewindBody plan)
+    private string RepeatCommand(ParseResult parsed, S3RewindBody plan)
     {
-        if (plan.Keys == 0 && plan.Prefix is not "")
-            await console.Error.WriteLineAsync($"warning: No key starts with '{plan.Prefix.Visible()}'.");
-        if (plan.DeletedEarly is not null)
-        {
-            await console.Error.WriteLineAsync(
-                "warning: The root key has deleted versions of this bucket early since that moment. They cannot come back, and an object "
-                + "whose version of that time is gone is hidden.");
-        }
-
-        if (!plan.HasUndo)
-        {
-            await console.Error.WriteLineAsync(
-                "warning: The bucket has no --undo. An object whose version of that time was removed looks absent, and is hidden.");
-        }
+        string[] scope = parsed.Has(_onlyDeleted) ? [_onlyDeleted.Name] : [];
+        return CommandFor(parsed, plan.To, [.. scope, _asPlanned.Name, $"{plan.LastId}"]);
     }
 
-    private string CommandFor(ParseResult parsed, DateTimeOffset time)
+    private string CommandFor(ParseResult parsed, DateTimeOffset time, params string[] options)
     {
-        string[] words = [parsed.GetRequiredValue(_target), _to.Name, RewindTime.Format(time), .. S3Locator.Repeat(parsed)];
+        string[] words = [parsed.GetRequiredValue(_target), _to.Name, RewindTime.Format(time), .. options, .. S3Locator.Repeat(parsed)];
         return $"walrus s3 rewind {string.Join(' ', words.Select(ShellWord.Quote))}";
     }
 }

@@ -4,7 +4,10 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
-/// <summary>Reads and prints the times of <c>walrus s3 rewind</c>.</summary>
+/// <summary>
+/// Reads and prints the times of <c>walrus s3 rewind</c>. A time without a fraction includes that whole second, because listings show
+/// only seconds, and a rewind to the time of a version must bring back that version.
+/// </summary>
 internal static class RewindTime
 {
     public const string Expected = "an age such as 2h, or a time such as \"2027-01-04 09:00\" or 2027-01-04T08:00:00Z";
@@ -21,6 +24,9 @@ internal static class RewindTime
     public static bool IsValid(string text) => Quantity.TryParseDuration(text, out _) || ParseZoned(text) is not null
         || ParseLocal(text) is not null;
 
+    /// <summary>Whether a valid value of <c>--to</c> is a time without a fraction.</summary>
+    public static bool IsWholeSecond(string text) => !Quantity.TryParseDuration(text, out _) && !HasFraction(text);
+
     /// <summary>Reads a valid value of <c>--to</c>, and says in words how it was read.</summary>
     /// <exception cref="CommandFailedException">A change of the clocks skips or repeats the local time.</exception>
     public static (S3RewindOrder Order, string Reading) Read(string text, TimeZoneInfo zone)
@@ -28,29 +34,35 @@ internal static class RewindTime
         if (Quantity.TryParseDuration(text, out TimeSpan age))
             return (new S3RewindOrder(Ago: age), $"{HumanText.Duration(age)} ago");
         if (ParseZoned(text) is { } zoned)
-            return (new S3RewindOrder(To: zoned), Describe(zoned));
+            return (OrderFor(zoned, text), Describe(zoned, text));
 
         DateTime local = ParseLocal(text)!.Value;
         if (zone.IsInvalidTime(local) || zone.IsAmbiguousTime(local))
         {
             throw new CommandFailedException(
                 $"'{text}' {(zone.IsInvalidTime(local) ? "did not occur" : "occurred twice")} in {zone.Id}, because the clocks changed.",
-                $"Add the offset from UTC, as in \"{Describe(new DateTimeOffset(local, zone.BaseUtcOffset))}\".");
+                $"Add the offset from UTC, as in \"{Describe(new DateTimeOffset(local, zone.BaseUtcOffset), text)}\".");
         }
 
         DateTimeOffset time = new(local, zone.GetUtcOffset(local));
-        return (new S3RewindOrder(To: time), $"{Describe(time)}, local time");
+        return (OrderFor(time, text), $"{Describe(time, text)}, local time");
     }
 
     /// <summary>Formats a time exactly, as one word that <c>--to</c> reads in any time zone.</summary>
     public static string Format(DateTimeOffset time) =>
-        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Formats the second that contains a time, as a listing does.</summary>
     public static string FormatSecond(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
-    private static string Describe(DateTimeOffset time) => time.ToString("yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
+    private static bool HasFraction(string text) => text.Split('.') is [_, [>= '0' and <= '9', ..]];
+
+    private static S3RewindOrder OrderFor(DateTimeOffset time, string text) =>
+        new(To: HasFraction(text) ? time : time.AddMilliseconds(999));
+
+    private static string Describe(DateTimeOffset time, string text) =>
+        time.ToString(HasFraction(text) ? "yyyy-MM-dd HH:mm:ss.fff zzz" : "yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
 
     private static DateTimeOffset? ParseZoned(string text) =>
         DateTimeOffset.TryParseExact(text, WithZone, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)

@@ -231,6 +231,22 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             await SendAsync(HttpMethod.Put, $"/_walrus/undo{PathOf(bucket)}", [("period", UndoPeriod.Format(period))], cancellationToken));
     }
 
+    /// <summary>Counts the old versions that this undo period would let go at once. Returns null if the server is too old.</summary>
+    public async Task<long?> CountOutlivedAsync(string bucket, TimeSpan period, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request =
+            _signer.CreateRequest(HttpMethod.Get, $"/_walrus/undo{PathOf(bucket)}", new() { ["period"] = UndoPeriod.Format(period) });
+        try
+        {
+            byte[] body = await SendAsync(request, PageTimeout, cancellationToken);
+            return ReadJson(body, S3Json.Default.S3OutlivedBody, static _ => true).OldVersions;
+        }
+        catch (S3ClientException ex) when (ex.Code == "MethodNotAllowed")
+        {
+            return null;
+        }
+    }
+
     /// <summary>Deletes a version for good, even if undo keeps it.</summary>
     public async Task DeleteVersionAsync(string bucket, string key, string version, CancellationToken cancellationToken)
     {
@@ -242,17 +258,19 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     public async Task<S3RewindBody> BeginRewindAsync(string bucket, S3RewindOrder order, CancellationToken cancellationToken)
     {
         await RequireUndoAsync(cancellationToken);
-        return await PostRewindAsync(
-            PathOf(bucket), JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3RewindOrder), cancellationToken);
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3RewindOrder);
+        return await PostRewindAsync(PathOf(bucket), query: [], body, cancellationToken);
     }
 
     /// <summary>Counts what a rewind would change among the next keys.</summary>
-    public Task<S3RewindBody> CountRewindAsync(string bucket, S3RewindBody rewind, CancellationToken cancellationToken) => PostRewindAsync(
-        $"{PathOf(bucket)}/count", JsonSerializer.SerializeToUtf8Bytes(rewind, S3Json.Default.S3RewindBody), cancellationToken);
+    public Task<S3RewindBody> CountRewindAsync(
+        string bucket, S3RewindBody rewind, CancellationToken cancellationToken, bool onlyDeleted = false, bool lists = false) =>
+        StepRewindAsync($"{PathOf(bucket)}/count", onlyDeleted, lists ? new() { ["list"] = "true" } : [], rewind, cancellationToken);
 
     /// <summary>Rewinds the next keys. The first call takes the completed count, and starts again at the first key.</summary>
-    public Task<S3RewindBody> ApplyRewindAsync(string bucket, S3RewindBody rewind, CancellationToken cancellationToken) => PostRewindAsync(
-        $"{PathOf(bucket)}/apply", JsonSerializer.SerializeToUtf8Bytes(rewind, S3Json.Default.S3RewindBody), cancellationToken);
+    public Task<S3RewindBody> ApplyRewindAsync(
+        string bucket, S3RewindBody rewind, CancellationToken cancellationToken, bool onlyDeleted = false) =>
+        StepRewindAsync($"{PathOf(bucket)}/apply", onlyDeleted, query: [], rewind, cancellationToken);
 
     /// <summary>Replaces a setting such as <c>cors</c> with a document, or deletes the setting if the document is null.</summary>
     public async Task SetBucketAsync(string bucket, string setting, string? document, CancellationToken cancellationToken)
@@ -419,9 +437,21 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             throw new S3ClientException("UpgradeIncomplete", "This server is too old for undo. Upgrade every process of the cluster.");
     }
 
-    private async Task<S3RewindBody> PostRewindAsync(string path, byte[] body, CancellationToken cancellationToken)
+    /// <summary>
+    /// Takes a step of a rewind. One that only brings back deleted objects has routes of its own, because an older gateway would ignore a
+    /// property, and revert the edits too.
+    /// </summary>
+    private Task<S3RewindBody> StepRewindAsync(
+        string path, bool onlyDeleted, Dictionary<string, string> query, S3RewindBody rewind, CancellationToken cancellationToken)
     {
-        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Post, $"/_walrus/rewinds{path}", body: body);
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(rewind with { Listed = null }, S3Json.Default.S3RewindBody);
+        return RequireRouteAsync(PostRewindAsync(onlyDeleted ? $"{path}/deleted" : path, query, body, cancellationToken));
+    }
+
+    private async Task<S3RewindBody> PostRewindAsync(
+        string path, Dictionary<string, string> query, byte[] body, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Post, $"/_walrus/rewinds{path}", query, body: body);
         return ReadJson(
             await SendAsync(request, PageTimeout, cancellationToken), S3Json.Default.S3RewindBody, static rewind => rewind.BucketId > 0);
     }

@@ -267,6 +267,7 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSerializable(typeof(S3KeyChange))]
 [JsonSerializable(typeof(S3LockedRestoreOrder))]
 [JsonSerializable(typeof(S3LockedRestoreBody))]
+[JsonSerializable(typeof(S3OutlivedBody))]
 [JsonSerializable(typeof(S3RewindOrder))]
 [JsonSerializable(typeof(S3RewindBody))]
 [JsonSerializable(typeof(S3ReceiptBody))]

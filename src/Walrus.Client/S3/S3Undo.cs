@@ -38,6 +38,15 @@ internal sealed record S3UndoBody(long Seconds, DateTimeOffset Reach, bool Refus
     public string DescribeReach() => HumanText.Time(Reach.AddTicks(TimeSpan.TicksPerMinute - 1));
 }
 
+/// <summary>The response to <c>GET /_walrus/undo/BUCKET</c>: the old versions and markers that a period would let go at once.</summary>
+internal sealed record S3OutlivedBody(long OldVersions);
+
+/// <summary>A key that a rewind changes. <c>Change</c> is one of this type's constants.</summary>
+internal sealed record S3RewoundKey(string Key, string Change)
+{
+    public const string BringBack = "bring back", Replace = "replace", Hide = "hide";
+}
+
 /// <summary>The body of <c>POST /_walrus/rewinds/BUCKET</c>. The moment is either a time, or an age on the server's clock.</summary>
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 internal sealed record S3RewindOrder(string Prefix = "", DateTimeOffset? To = null, TimeSpan? Ago = null);
@@ -57,6 +66,12 @@ internal sealed record S3RewindBody(
 {
     /// <summary>The second in which the root key last deleted a version of the bucket early, unless that was before the moment.</summary>
     public DateTimeOffset? DeletedEarly { get; init; }
+
+    /// <summary>The number of counted keys' versions and markers that a listing shows with the same second as the moment.</summary>
+    public long InSameSecond { get; init; }
+
+    /// <summary>The keys that the last step of a count has found, if it was asked to list them.</summary>
+    public S3RewoundKey[]? Listed { get; init; }
 
     /// <summary>The last key that was visited, or null before the first step.</summary>
     public string? After { get; init; }

@@ -100,6 +100,24 @@ internal static class ObjectTable
         return found?.Summary.Superseded > time ? found : null;
     }
 
+    /// <summary>Counts the versions that were superseded by the given time, and the latest markers that existed by then.</summary>
+    public static Task<long> CountEndedByAsync(this SqlSession db, Bucket bucket, DateTimeOffset time)
+    {
+        db.AllowLongStatements();
+        return db.NumberAsync(
+            "SELECT count(*) FROM object_version WHERE bucket = $1 AND coalesce(superseded, modified) <= $2", bucket.Id, time);
+    }
+
+    /// <summary>Counts the versions and markers of the keys from <c>First</c> to <c>Last</c> that date from a time's second.</summary>
+    public static Task<long> CountInSecondAsync(this SqlSession db, Bucket bucket, (string First, string Last) keys, DateTimeOffset time)
+    {
+        const string Test = "bucket = $1 AND key >= $2 AND key <= $3 AND modified >= $4 AND modified < $5";
+        DateTimeOffset second = DateTimeOffset.FromUnixTimeSeconds(time.ToUnixTimeSeconds());
+        return db.NumberAsync(
+            $"SELECT (SELECT count(*) FROM object WHERE {Test}) + (SELECT count(*) FROM object_version WHERE {Test})",
+            bucket.Id, keys.First.ToUtf8(), keys.Last.ToUtf8(), second, second.AddSeconds(1));
+    }
+
     public static Task<long> ReadLastIdAsync(this SqlSession db) => db.NumberAsync("SELECT last_id FROM state");
 
     public static async Task<bool> HasOlderVersionAsync(this SqlSession db, Bucket bucket, ObjectSummary version) => await db.NumberAsync(

@@ -1,4 +1,5 @@
 using Walrus.S3.Access;
+using Walrus.S3.Maintenance.Rewinding;
 using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Endpoints;
 using Walrus.S3.Protocol.Requests;
@@ -122,10 +123,11 @@ internal sealed class S3Routes(
             Route("SetEncoding", S3Action.Administer, request => buckets.SetEncodingAsync(request, bucket)),
         ("DELETE", ["versions", string bucket]) =>
             Route("DeleteVersion", S3Action.Administer, request => deletes.DeleteVersionAsync(request, bucket)),
+        ("GET", ["undo", string bucket]) => Route("CountOutlived", S3Action.Administer, request => undo.PreviewAsync(request, bucket)),
         ("PUT", ["undo", string bucket]) => Route("SetUndo", S3Action.Administer, request => undo.SetPeriodAsync(request, bucket)),
         ("POST", ["rewinds", string bucket]) => Route("Rewind", S3Action.Administer, request => undo.BeginRewindAsync(request, bucket)),
-        ("POST", ["rewinds", string bucket, "count"]) => Route("Rewind", S3Action.Administer, request => undo.CountAsync(request, bucket)),
-        ("POST", ["rewinds", string bucket, "apply"]) => Route("Rewind", S3Action.Administer, request => undo.ApplyAsync(request, bucket)),
+        ("POST", ["rewinds", string bucket, string step]) => ForRewind(bucket, step, RewindScope.Everything),
+        ("POST", ["rewinds", string bucket, string step, "deleted"]) => ForRewind(bucket, step, RewindScope.OnlyDeleted),
         ("POST", ["snapshot"]) => Route("Snapshot", S3Action.Administer, management.TakeSnapshotAsync),
         ("POST", ["holds"]) => Route("CreateHold", S3Action.Administer, management.CreateHoldAsync),
         ("DELETE", ["holds", string id]) => Route("ReleaseHold", S3Action.Administer, request => management.ReleaseHoldAsync(request, id)),
@@ -144,6 +146,13 @@ internal sealed class S3Routes(
             Route("DiscardSnapshot", S3Action.Administer, management.DiscardSnapshotAsync) with { NeedsCatalog = false },
         ("GET", ["restore-locked"]) => Route("RestoreProgress", S3Action.Administer, locks.GetProgressAsync) with { NeedsCatalog = false },
         ("POST", ["restore-locked"]) => Route("RestoreLocked", S3Action.Administer, locks.RestoreAsync) with { NeedsCatalog = false },
+        _ => null,
+    };
+
+    private S3Operation? ForRewind(string bucket, string step, RewindScope scope) => step switch
+    {
+        "count" => Route("Rewind", S3Action.Administer, request => undo.CountAsync(request, bucket, scope)),
+        "apply" => Route("Rewind", S3Action.Administer, request => undo.ApplyAsync(request, bucket, scope)),
         _ => null,
     };
 

@@ -1,5 +1,6 @@
 using Walrus.Client.S3;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Rewinding;
@@ -8,9 +9,6 @@ namespace Walrus.S3.Maintenance.Rewinding;
 /// <param name="Then">The object that the key had at that moment, or null if it had none.</param>
 internal sealed record KeyChange(KeyState Now, StoredObject? Then)
 {
-    // The approximate size of a row in a snapshot, without its key, headers, attributes and parts.
-    private const int FixedRowBytes = 200;
-
     /// <summary>Compares a key that was written after the moment. Returns null if it looks as it did then.</summary>
     public static async Task<KeyChange?> FindAsync(SqlSession db, Bucket bucket, string key, DateTimeOffset moment)
     {
@@ -20,10 +18,13 @@ internal sealed record KeyChange(KeyState Now, StoredObject? Then)
         return isSame ? null : new KeyChange(now, then);
     }
 
+    public S3RewoundKey Describe() =>
+        new(Now.Key, Then is null ? S3RewoundKey.Hide : Now.Current is null ? S3RewoundKey.BringBack : S3RewoundKey.Replace);
+
     public S3RewindBody AddTo(S3RewindBody rewind)
     {
         // A snapshot saves the superseded row, the new row, and the row of each extent whose references change.
-        long rowBytes = SizeOfRow(Now.Current) + SizeOfRow(Then) + (Then?.Segments.Count() ?? 0) * FixedRowBytes;
+        long rowBytes = SizeOfRow(Now.Current) + SizeOfRow(Then) + (Then?.Segments.Count() ?? 0) * RowSize.Fixed;
         rewind = rewind with { RowBytes = rewind.RowBytes + rowBytes };
         return Then is null ? rewind with { Hidden = rewind.Hidden + 1 }
             : Now.Current is null ? rewind with { BroughtBack = rewind.BroughtBack + 1 }
@@ -58,8 +59,5 @@ internal sealed record KeyChange(KeyState Now, StoredObject? Then)
             (WithoutLock(version) with { IsSealed = false }).Encode());
     }
 
-    private long SizeOfRow(StoredObject? version) => FixedRowBytes + Now.Key.ToUtf8().Length + (version is null
-        ? 0
-        : StoredHeaders.Encode(version.Headers).Length + Part.Encode(version.Parts).Length
-        + (version.Summary.Attributes.Encode()?.Length ?? 0));
+    private long SizeOfRow(StoredObject? version) => version is null ? RowSize.OfMarker(Now.Key) : RowSize.Of(version);
 }

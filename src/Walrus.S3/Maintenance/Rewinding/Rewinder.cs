@@ -9,6 +9,9 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Rewinding;
 
+/// <summary>The keys that a rewind may change. <c>OnlyDeleted</c> leaves every key that has an object as it is.</summary>
+internal enum RewindScope { Everything, OnlyDeleted }
+
 /// <summary>
 /// Puts a bucket's keys back to a moment, by adding a version or a delete marker for each key that differs. Nothing is removed, so another
 /// rewind undoes it, and an interrupted one can be repeated. Each step is one short transaction, and the client carries the position.
@@ -34,21 +37,35 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
             { To: null, Ago: { Ticks: >= 0 } age } when age < began - DateTimeOffset.UnixEpoch => began - age,
             _ => throw S3Exception.InvalidArgument("A rewind needs either a time, or an age that does not reach back before 1970."),
         });
-        if (to > began)
+        if (to.ToUnixTimeSeconds() > began.ToUnixTimeSeconds())
             throw S3Exception.InvalidArgument($"{Show(to)} is in the future. On the server, it is {Show(began)}.");
 
+        // A moment may stand for a whole second that has not ended yet.
+        to = to < began ? to : began;
         S3RewindBody rewind = new(bucket.Id, order.Prefix, to, began, lastId, bucket.Settings.Undo is not null, DescribeLock(bucket));
         RequirePossible(bucket, rewind);
         DateTimeOffset? deleted = bucket.Settings.LastEarlyDeletion;
         return rewind with { DeletedEarly = deleted?.AddSeconds(1) > to ? deleted : null };
     }
 
-    /// <summary>Counts what would change among the next keys.</summary>
-    public Task<S3RewindBody> CountAsync(string name, S3RewindBody rewind) =>
-        catalog.ReadAsync(async db => await StepAsync(db, await GetBucketAsync(db, name, rewind), rewind, static _ => Task.CompletedTask));
+    /// <summary>Counts and lists what would change among the next keys.</summary>
+    public Task<S3RewindBody> CountAsync(string name, S3RewindBody rewind, RewindScope scope) => catalog.ReadAsync(async db =>
+    {
+        Bucket bucket = await GetBucketAsync(db, name, rewind);
+        List<S3RewoundKey> listed = [];
+        S3RewindBody next = await StepAsync(db, bucket, rewind, scope, change =>
+        {
+            listed.Add(change.Describe());
+            return Task.CompletedTask;
+        });
+        string first = rewind.After is { } after ? after + '\0' : rewind.Prefix;
+        long inSameSecond = next.After is { } last ? await db.CountInSecondAsync(bucket, (first, last), rewind.To) : 0;
+        return next with { InSameSecond = next.InSameSecond + inSameSecond, Listed = [.. listed] };
+    });
 
     /// <summary>Rewinds the next keys. Given a completed count, it checks that those changes fit, and starts at the first key.</summary>
-    public async Task<S3RewindBody> ApplyAsync(string name, S3RewindBody rewind, EventOrigin origin, CancellationToken cancellationToken)
+    public async Task<S3RewindBody> ApplyAsync(
+        string name, S3RewindBody rewind, RewindScope scope, EventOrigin origin, CancellationToken cancellationToken)
     {
         if (rewind.IsComplete)
         {
@@ -65,14 +82,15 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
 
                 // The new versions must be later than the time that undoes them, even if the clock has not moved since.
                 DateTimeOffset time = new[] { Now, rewind.Began.AddMilliseconds(1) }.Max();
-                next = await StepAsync(db, bucket, rewind, change => change.ApplyAsync(db, time, origin));
+                next = await StepAsync(db, bucket, rewind, scope, change => change.ApplyAsync(db, time, origin));
                 await UpdateLeaseAsync(db, await db.RequireBucketAsync(bucket), next);
             },
             cancellationToken);
         return next;
     }
 
-    private static async Task<S3RewindBody> StepAsync(SqlSession db, Bucket bucket, S3RewindBody rewind, Func<KeyChange, Task> apply)
+    private static async Task<S3RewindBody> StepAsync(
+        SqlSession db, Bucket bucket, S3RewindBody rewind, RewindScope scope, Func<KeyChange, Task> apply)
     {
         List<ObjectSummary> page = await new KeyRange(bucket, rewind.Prefix, delimiter: "").ListLatestAsync(db, rewind.After, KeysPerStep);
         int comparisons = 0;
@@ -86,7 +104,7 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
             {
                 rewind = rewind with { Skipped = rewind.Skipped + 1 };
             }
-            else if (latest.Modified > rewind.To)
+            else if (latest.Modified > rewind.To && (scope == RewindScope.Everything || latest.IsMarker))
             {
                 comparisons++;
                 if (await KeyChange.FindAsync(db, bucket, latest.Key, rewind.To) is not { } change)
@@ -108,7 +126,7 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
         DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
 
     private static string Show(DateTimeOffset time) =>
-        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
+        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     private static S3Exception Refuse(string reason) => new(409, "RewindRefused", reason);
 

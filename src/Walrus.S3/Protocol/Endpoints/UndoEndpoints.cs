@@ -28,6 +28,20 @@ internal sealed class UndoEndpoints(CatalogDatabase catalog, UpgradeGate gate, R
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
+    /// <summary>Counts the old versions that would have outlived this period already. This changes nothing.</summary>
+    public async Task PreviewAsync(S3Request request, string name)
+    {
+        TimeSpan period = UndoRules.ParsePeriod("period", request.Parameter("period"));
+        long outlived = await catalog.ReadAsync(async db =>
+        {
+            Bucket bucket = await db.GetBucketAsync(name);
+            DateTimeOffset now = clock.Calendar.GetUtcNow();
+            bool hasRunForPeriod = bucket.Settings.WithUndo(period, now).Undo?.Since <= now - period;
+            return hasRunForPeriod ? await db.CountEndedByAsync(bucket, now - period) : 0;
+        });
+        await request.Response.WriteAsJsonAsync(new S3OutlivedBody(outlived), S3Json.Default.S3OutlivedBody);
+    }
+
     public async Task BeginRewindAsync(S3Request request, string name)
     {
         S3RewindOrder order = Read(request, S3Json.Default.S3RewindOrder);
@@ -35,11 +49,20 @@ internal sealed class UndoEndpoints(CatalogDatabase catalog, UpgradeGate gate, R
         await AnswerAsync(request, await rewinder.BeginAsync(name, order));
     }
 
-    public async Task CountAsync(S3Request request, string name) =>
-        await AnswerAsync(request, await rewinder.CountAsync(name, ReadState(request)));
+    public async Task CountAsync(S3Request request, string name, RewindScope scope)
+    {
+        bool lists = request.Parameter("list") switch
+        {
+            null or "false" => false,
+            "true" => true,
+            string text => throw S3Exception.InvalidValue("list", text, "true or false"),
+        };
+        S3RewindBody counted = await rewinder.CountAsync(name, ReadState(request), scope);
+        await AnswerAsync(request, lists ? counted : counted with { Listed = null });
+    }
 
-    public async Task ApplyAsync(S3Request request, string name) =>
-        await AnswerAsync(request, await rewinder.ApplyAsync(name, ReadState(request), request.EventOrigin, request.Aborted));
+    public async Task ApplyAsync(S3Request request, string name, RewindScope scope) =>
+        await AnswerAsync(request, await rewinder.ApplyAsync(name, ReadState(request), scope, request.EventOrigin, request.Aborted));
 
     private static Task AnswerAsync(S3Request request, S3RewindBody rewind) =>
         request.Response.WriteAsJsonAsync(rewind, S3Json.Default.S3RewindBody);
@@ -54,7 +77,7 @@ internal sealed class UndoEndpoints(CatalogDatabase catalog, UpgradeGate gate, R
 
         // The new versions are dated after the beginning, which may come from another gateway's clock.
         return rewind.To <= rewind.Began && rewind.Began < request.Now.AddMinutes(15) && rewind.RowBytes is >= 0 and < 1L << 50
-            ? rewind
+            ? rewind with { Listed = null }
             : throw S3Exception.InvalidArgument("The body must be the response to the rewind's previous step.");
     }
 

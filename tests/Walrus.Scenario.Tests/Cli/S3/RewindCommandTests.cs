@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Walrus.Cli.S3;
 using Walrus.Cli.Tests.Support;
+using Walrus.Client.S3;
 using Walrus.S3.Tests;
 using Walrus.Testing;
 
@@ -49,14 +50,21 @@ public sealed class RewindCommandTests(Networks networks)
     }
 
     [Theory]
-    [InlineData("2027-01-04", "2027-01-03T23:00:00Z")]
-    [InlineData("2027-01-04 09:00", "2027-01-04T08:00:00Z")]
-    [InlineData("2027-07-04T09:00:30", "2027-07-04T07:00:30Z")]
-    [InlineData("2027-01-04 09:00 UTC", "2027-01-04T09:00:00Z")]
-    [InlineData("2027-01-04 09:00:00 -05:00", "2027-01-04T14:00:00Z")]
+    [InlineData("2027-01-04", "2027-01-03T23:00:00.999Z")]
+    [InlineData("2027-01-04 09:00", "2027-01-04T08:00:00.999Z")]
+    [InlineData("2027-07-04T09:00:30", "2027-07-04T07:00:30.999Z")]
+    [InlineData("2027-01-04 09:00 UTC", "2027-01-04T09:00:00.999Z")]
+    [InlineData("2027-01-04 09:00:00 -05:00", "2027-01-04T14:00:00.999Z")]
     [InlineData("2027-01-04T09:00:00.123Z", "2027-01-04T09:00:00.123Z")]
-    public void A_time_is_local_unless_it_has_a_zone(string text, string expected) =>
-        Assert.Equal(expected, RewindTime.Format(RewindTime.Read(text, Zone).Order.To!.Value));
+    [InlineData("2027-01-04T09:00:00.0Z", "2027-01-04T09:00:00.000Z")]
+    public void A_time_is_local_unless_it_has_a_zone_and_means_the_same_when_it_is_printed(string text, string expected)
+    {
+        (S3RewindOrder order, string reading) = RewindTime.Read(text, Zone);
+
+        Assert.Equal(expected, RewindTime.Format(order.To!.Value));
+        Assert.Equal(order, RewindTime.Read(expected, Zone).Order);
+        Assert.Equal(order, RewindTime.Read(reading.Split(',')[0], Zone).Order);
+    }
 
     [Theory]
     [InlineData("2027-03-28 02:30", "did not occur")]
