@@ -2,6 +2,7 @@ using System.Threading.RateLimiting;
 using Walrus.Core.Encoding;
 using Walrus.Grains.Time;
 using Walrus.Http;
+using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
@@ -66,10 +67,18 @@ internal sealed class ContentStore(
     }
 
     /// <summary>
-    /// Checks that there is room for an object's catalog row. Even an object without new content takes space in snapshots.
+    /// Checks that there is room for a write that stores no content, but makes the catalog larger by this many bytes. They take space in
+    /// the commit log and in snapshots.
     /// </summary>
-    public Task AdmitNameAsync(CancellationToken cancellationToken) =>
-        writer.RequireRoomAsync(new Demand(Bytes: 0, DiskBytes: 0, new StorePlan(StorePurpose.Upload)), cancellationToken);
+    public async Task AdmitRowsAsync(long bytes, CancellationToken cancellationToken)
+    {
+        while (bytes > 0 && !budget.TryAdmitRows(bytes))
+            await writer.RequireRoomAsync(budget.DemandOfRows(bytes), cancellationToken);
+    }
+
+    /// <summary>Checks the room for a setting that grows. The root key is exempt, so that it can always administer a full server.</summary>
+    public Task AdmitSettingAsync(Caller caller, long growth, CancellationToken cancellationToken) =>
+        caller.Key is { IsRoot: true } ? Task.CompletedTask : AdmitRowsAsync(growth, cancellationToken);
 
     /// <summary>Tells maintenance that an upload still needs these blobs, although no object references them yet.</summary>
     public Task ProtectAsync(Bucket bucket, IEnumerable<NewExtent> extents, CancellationToken cancellationToken) => catalog.WriteAsync(
@@ -193,7 +202,7 @@ internal sealed class ContentStore(
         {
             if (_buffer.Length == 0)
             {
-                await store.AdmitNameAsync(cancellationToken);
+                await store.AdmitRowsAsync(RowSize.Fixed, cancellationToken);
                 return new NewContent(Stored: [], Shared: []);
             }
 

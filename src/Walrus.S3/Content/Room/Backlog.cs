@@ -17,14 +17,13 @@ internal sealed record Backlog(BucketUsage Usage, long PackingBytes, long Entrie
     /// <summary>Each version has two rows: one for the version and one for its extent.</summary>
     public const int RowsPerEntry = 2;
 
-    public static async Task<Backlog> ReadAsync(SqlSession db, BlobSizes sizes)
+    public static async Task<Backlog> ReadAsync(SqlSession db, SnapshotState state, BlobSizes sizes)
     {
         Dictionary<long, BucketUsage> buckets = await db.MeasureUsageAsync();
         BucketUsage usage = BucketUsage.Sum(buckets.Values);
         BucketEncodings encodings = usage.PendingFiles > 0 ? await BucketEncodings.ReadAsync(db) : new([]);
         long packing = buckets.Sum(bucket => EstimatePacking(bucket.Value, encodings[bucket.Key], sizes));
 
-        SnapshotState state = await SnapshotState.ReadAsync(db);
         long entries = await db.CountVersionsAsync() + usage.Blobs;
         long unsaved = state.Head is null ? entries : Math.Min(state.Changes / RowsPerEntry, entries);
         return new Backlog(usage, packing, entries, unsaved);

@@ -41,6 +41,7 @@ internal sealed class StoreBudget(
 
     private readonly Lock _lock = new();
     private readonly HashSet<Claim> _claims = [];
+    private readonly AddedRows _addedRows = new();
     private readonly AppendSignal _packIsDue = new();
     private volatile Backlog _backlog = Backlog.None;
     private volatile Demand? _refused;
@@ -97,7 +98,7 @@ internal sealed class StoreBudget(
     /// <summary>
     /// Whether reclaiming space must include a snapshot, because the catalog's unsaved changes have outgrown the space reserved for them.
     /// </summary>
-    public bool MustSave => RoomForEntries(_backlog.UnsavedEntries) > RoomForChanges;
+    public bool MustSave => RoomForUnsavedRows > RoomForChanges;
 
     /// <summary>An estimate of the space that a snapshot of the whole catalog needs.</summary>
     public Demand FullSnapshot =>
@@ -113,8 +114,10 @@ internal sealed class StoreBudget(
 
     private long RoomForWaitingFiles => sizes.SliverBytes(_backlog.Usage.PendingBytes, BucketEncoding.Full);
 
-    private long RoomForBacklog => _backlog.PackingBytes + Math.Min(RoomForWaitingFiles, Reserve)
-        + Math.Max(RoomForEntries(_backlog.UnsavedEntries) - RoomForChanges, 0);
+    private long RoomForUnsavedRows => RoomForEntries(_backlog.UnsavedEntries) + sizes.SliverBytes(_addedRows.Bytes, BucketEncoding.Full);
+
+    private long RoomForBacklog =>
+        _backlog.PackingBytes + Math.Min(RoomForWaitingFiles, Reserve) + Math.Max(RoomForUnsavedRows - RoomForChanges, 0);
 
     // Add RoomForChanges, because maintenance may keep changing the catalog until the snapshot is taken.
     private long RoomForNextSnapshot => sizes.SnapshotRoom + RoomForWaitingFiles
@@ -127,9 +130,17 @@ internal sealed class StoreBudget(
     public async Task<BucketUsage> MeasureAsync()
     {
         await catalog.RefreshUsageAsync();
-        Backlog backlog = await catalog.ReadAsync(db => Backlog.ReadAsync(db, sizes));
+        (SnapshotState state, Backlog backlog) = await catalog.ReadAsync(async db =>
+        {
+            SnapshotState snapshots = await SnapshotState.ReadAsync(db);
+            return (snapshots, await Backlog.ReadAsync(db, snapshots, sizes));
+        });
         lock (_lock)
+        {
             _backlog = backlog;
+            _addedRows.Observe(state);
+        }
+
         _lastRoomOnDisks = RoomOnDisks;
         meter.ReservedCapacity = Reserve;
         meter.MeasureUploadRoom ??= () => RoomOnDisks;
@@ -173,6 +184,36 @@ internal sealed class StoreBudget(
     /// <summary>Returns the space that the next snapshot needs if it has to save this many more bytes of catalog rows.</summary>
     public Demand DemandOfSnapshotWith(long rowBytes) => DemandOfFiles(
         _backlog.UnsavedEntries * _bytesPerEntry + _backlog.Usage.PendingBytes + rowBytes, new StorePlan(StorePurpose.Snapshot));
+
+    /// <summary>Returns the space that new rows need. No snapshot has taken space on the disks for the earlier ones yet.</summary>
+    public Demand DemandOfRows(long bytes) =>
+        new(sizes.SliverBytes(bytes, BucketEncoding.Full), sizes.SliverBytes(bytes + _addedRows.Bytes, BucketEncoding.Full), Uploading);
+
+    /// <summary>Counts new rows of the catalog if they fit without using the reserve, and returns whether they do.</summary>
+    public bool TryAdmitRows(long bytes)
+    {
+        lock (_lock)
+        {
+            if (!Fits(DemandOfRows(bytes)))
+                return false;
+            _addedRows.Add(bytes);
+            return true;
+        }
+    }
+
+    /// <summary>Takes back bytes that were admitted, but not written.</summary>
+    public void ReturnRows(long bytes)
+    {
+        lock (_lock)
+            _addedRows.Add(-bytes);
+    }
+
+    /// <summary>Counts the row of a stored object if it is much larger than the average that its upload was admitted with.</summary>
+    public void CountLongRow(long bytes)
+    {
+        lock (_lock)
+            _addedRows.Add(Math.Max(bytes - 2 * _bytesPerEntry, 0));
+    }
 
     public bool Fits(Demand demand) => FindShortage(demand) is null;
 

@@ -4,6 +4,7 @@ using Walrus.Client.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Admission;
@@ -14,7 +15,8 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Lists, creates, converts and deletes buckets.</summary>
-internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, ColumnStores columns, SharingCheck sharing, UpgradeGate gate)
+internal sealed class BucketEndpoints(
+    CatalogDatabase catalog, S3Setup setup, ColumnStores columns, ContentStore store, SharingCheck sharing, UpgradeGate gate)
 {
     private const string ArnHeader = "x-amz-bucket-arn";
 
@@ -53,7 +55,11 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         if (request.Found.Bucket is null && undo > TimeSpan.Zero)
             gate.RequireUndo();
         if (request.Found.Bucket is null)
+        {
             await columns.RequireSupportAsync(bucket.Encoding, request.Aborted);
+            await store.AdmitSettingAsync(request.Caller, 2 * RowSize.Fixed + bucket.Settings.Encode().Length, request.Aborted);
+        }
+
         if ((request.Found.Bucket ?? await catalog.WriteAsync(db => TryInsertAsync(db, bucket), request.Aborted)) is { } existing)
             RequireSameBucket(request, existing, bucket);
         request.Response.Headers.Location = $"/{bucket.Name}";

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Client.Text;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
@@ -34,7 +35,7 @@ internal sealed record BucketSetting(S3Action Get, Func<S3Request, Task> AnswerA
 /// <summary>
 /// The endpoints for bucket settings, with one table entry per setting. Each change is applied to the settings as read in its transaction.
 /// </summary>
-internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup setup)
+internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup setup, ContentStore store)
 {
     private const string TransitionHeader = "x-amz-transition-default-minimum-object-size";
 
@@ -159,16 +160,21 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    public Task ChangeAsync(S3Request request, Func<Bucket, BucketSettings> change) => catalog.WriteAsync(
-        async db =>
+    public async Task ChangeAsync(S3Request request, Func<Bucket, BucketSettings> change)
+    {
+        long growth = change(request.Bucket).Encode().Length - request.Bucket.Settings.Encode().Length;
+        await store.AdmitSettingAsync(request.Caller, growth, request.Aborted);
+        await catalog.WriteAsync(SaveAsync, request.Aborted);
+
+        async Task SaveAsync(SqlSession db)
         {
             Bucket now = await db.RequireBucketAsync(request.Bucket);
             BucketSettings changed = change(now);
             if (changed.Acl != now.Settings.Acl)
                 await RequireUsersAsync(db, changed.Acl, now.Owner);
             await db.SaveSettingsAsync(now, changed);
-        },
-        request.Aborted);
+        }
+    }
 
     /// <summary>
     /// Rejects grants to unknown users, because a grant to a misspelled name would go to whoever is later given that name.

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Grains.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
@@ -17,14 +18,16 @@ internal interface IEmergencySpace
 }
 
 /// <summary>Deletes keys and versions, one at a time or in bulk.</summary>
-internal sealed class DeleteEndpoints(S3Setup setup, CatalogDatabase catalog, NetworkClock clock, IEmergencySpace? emergencySpace = null)
+internal sealed class DeleteEndpoints(
+    S3Setup setup, CatalogDatabase catalog, StoreBudget budget, NetworkClock clock, IEmergencySpace? emergencySpace = null)
 {
     public async Task DeleteAsync(S3Request request)
     {
         ObjectHeaders.RefuseMissingFeatures(request);
         Deletion entry = new(request.Key, request.Version, request.Header("If-Match")) { Permit = request.Permit };
         emergencySpace?.ReleaseForDeletion();
-        ObjectSummary? marker = await catalog.WriteAsync(db => DeleteAsync(db, request, entry), request.Aborted);
+        using MarkerRoom room = ClaimRoom(request, [entry]);
+        ObjectSummary? marker = await catalog.WriteAsync(db => DeleteAsync(db, request, entry, room), request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
         request.Response.Headers[S3Request.VersionHeader] = request.Version ?? marker?.VersionName;
         request.Response.Headers[S3Request.MarkerHeader] = marker is null ? null : "true";
@@ -38,15 +41,16 @@ internal sealed class DeleteEndpoints(S3Setup setup, CatalogDatabase catalog, Ne
         if (results.Contains(null))
         {
             emergencySpace?.ReleaseForDeletion();
-            await catalog.WriteManyAsync(DeleteAllAsync, request.Aborted);
+            using MarkerRoom room = ClaimRoom(request, entries);
+            await catalog.WriteManyAsync(db => DeleteAllAsync(db, room), request.Aborted);
         }
 
         await request.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result!.Name.LocalName == "Error"));
 
-        async Task DeleteAllAsync(SqlSession db)
+        async Task DeleteAllAsync(SqlSession db, MarkerRoom room)
         {
             for (int index = 0; index < entries.Length; index++)
-                results[index] ??= await DeleteEntryAsync(db, request, entries[index]);
+                results[index] ??= await DeleteEntryAsync(db, request, entries[index], room);
         }
     }
 
@@ -67,12 +71,15 @@ internal sealed class DeleteEndpoints(S3Setup setup, CatalogDatabase catalog, Ne
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
+    private MarkerRoom ClaimRoom(S3Request request, Deletion[] entries) =>
+        new(budget, request.Bucket, from entry in entries where entry is { Version: null, Refusal: null } select entry.Key);
+
     /// <summary>Deletes one entry. A rejected entry changes nothing, so it does not affect the others.</summary>
-    private async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry)
+    private async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry, MarkerRoom room)
     {
         try
         {
-            ObjectSummary? marker = await DeleteAsync(db, request, entry);
+            ObjectSummary? marker = await DeleteAsync(db, request, entry, room);
             return Element(
                 "Deleted",
                 Field("Key", entry.Key), Field("VersionId", entry.Version),
@@ -89,7 +96,7 @@ internal sealed class DeleteEndpoints(S3Setup setup, CatalogDatabase catalog, Ne
         Field("Code", refusal.Code), Field("Message", refusal.Message));
 
     /// <summary>Returns the delete marker that was created or removed, if any.</summary>
-    private async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, Deletion entry)
+    private async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, Deletion entry, MarkerRoom room)
     {
         // A marker gets the time of its commit. With the request's time, a slow body would shorten the life of the version that it hides.
         DateTimeOffset now = clock.Calendar.GetUtcNow();
@@ -99,7 +106,7 @@ internal sealed class DeleteEndpoints(S3Setup setup, CatalogDatabase catalog, Ne
         if (entry.ETag is { } etag && !Conditions.Matches(etag, (target ?? throw S3Exception.NoSuchKey(entry.Key)).Summary.ETag))
             throw S3Exception.PreconditionFailed("If-Match");
         if (entry.Version is null)
-            return await db.DeleteKeyAsync(state, now, request.EventOrigin);
+            return await room.TryTakeAsync(db, state) ? await db.DeleteKeyAsync(state, now, request.EventOrigin) : null;
         if (target is null)
             return null;
 

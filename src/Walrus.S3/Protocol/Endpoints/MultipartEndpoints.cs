@@ -5,6 +5,8 @@ using Walrus.Client.Reading;
 using Walrus.Client.S3;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Admission;
@@ -17,7 +19,8 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// The endpoints for multipart uploads. Each part is stored when it arrives at any gateway, so completion only updates the catalog.
 /// </summary>
 internal sealed class MultipartEndpoints(
-    S3Setup setup, CatalogDatabase catalog, PartReceiver receiver, VersionLocker locker, RequestBudget budget, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, PartReceiver receiver, ContentStore store, VersionLocker locker, RequestBudget budget,
+    NetworkClock clock)
 {
     private DateTimeOffset Now => clock.Calendar.GetUtcNow();
 
@@ -37,6 +40,7 @@ internal sealed class MultipartEndpoints(
         string token = Guid.CreateVersion7(Now).ToString("N");
         MultipartUpload upload = new(Id: 0, request.Key, token, Now, algorithm, isComposite, NewObject.Read(request));
         ObjectAttributes attributes = upload.Metadata.Attributes;
+        await store.AdmitRowsAsync(RowSize.Of(upload.Key, upload.Metadata), request.Aborted);
         await catalog.WriteAsync(
             async db =>
             {

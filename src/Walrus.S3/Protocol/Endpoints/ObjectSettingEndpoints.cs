@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Documents;
@@ -10,7 +12,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>
 /// The endpoints for a version's ACL, tags, retention and legal hold. Changing these settings does not create a new version.
 /// </summary>
-internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, VersionLocker locker)
+internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, ContentStore store, VersionLocker locker)
 {
     public static Task GetAclAsync(S3Request request)
     {
@@ -36,7 +38,7 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, VersionLoc
     {
         string owner = Find(request).Owner ?? request.Bucket.Owner;
         Grant[] acl = AclDocument.Read(request, owner, request.Bucket.Owner);
-        return ChangeAsync(request, (bucket, stored) =>
+        return GrowAsync(request, (bucket, stored) =>
         {
             if ((stored.Owner ?? bucket.Owner) != owner)
                 throw S3Exception.ObjectChanged();
@@ -45,7 +47,7 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, VersionLoc
         });
     }
 
-    public Task PutTagsAsync(S3Request request) => ChangeAsync(request, (_, stored) => stored with { Tags = request.Permit.Context.Tags });
+    public Task PutTagsAsync(S3Request request) => GrowAsync(request, (_, stored) => stored with { Tags = request.Permit.Context.Tags });
 
     public async Task DeleteTagsAsync(S3Request request)
     {
@@ -80,6 +82,15 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, VersionLoc
     }
 
     private static S3Exception NoLock(string kind) => new(404, "NoSuchObjectLockConfiguration", $"The version has no {kind}.");
+
+    /// <summary>Makes a change that may need room. A lock needs next to none, and can be set on a full server.</summary>
+    private async Task GrowAsync(S3Request request, Func<Bucket, ObjectAttributes, ObjectAttributes> change)
+    {
+        ObjectAttributes before = request.RequireObject(request.Found.Object).Summary.Attributes;
+        long growth = RowSize.Of(change(request.Bucket, before)) - RowSize.Of(before);
+        await store.AdmitSettingAsync(request.Caller, growth, request.Aborted);
+        await ChangeAsync(request, change);
+    }
 
     private async Task<ObjectSummary> ChangeAsync(S3Request request, Func<Bucket, ObjectAttributes, ObjectAttributes> change)
     {

@@ -1,6 +1,7 @@
 using Walrus.Client.Reading;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
@@ -100,7 +101,7 @@ internal sealed class PartReceiver(
             return new NewPart(digests.GetAll(), Wrap(await upload.FinishAsync(), key));
         }
 
-        await store.AdmitNameAsync(request.Aborted);
+        await store.AdmitRowsAsync(RowSize.Fixed + segments.Count * RowSize.OfSegment, request.Aborted);
         (Part? known, _) = source.Object.LocateParts().FirstOrDefault(
             part => part.Range == range && part.Part.Checksums.ContainsKey(algorithm));
         if (known is null)

@@ -2,6 +2,8 @@ using System.Xml.Linq;
 using Walrus.Client.Reading;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
@@ -14,7 +16,8 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// compliance-mode lock is written to the network last, so that a rejected upload leaves no record.
 /// </summary>
 internal sealed class WriteEndpoints(
-    S3Setup setup, CatalogDatabase catalog, PartReceiver parts, VersionLocker locker, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, PartReceiver parts, ContentStore store, StoreBudget budget, VersionLocker locker,
+    NetworkClock clock)
 {
     // A copy's ETag is an MD5, so a multipart source must be read to compute it. This is Amazon's size limit for a copy.
     private const long MaxHashedCopy = 5L << 30;
@@ -109,8 +112,12 @@ internal sealed class WriteEndpoints(
             request.Aborted);
 
     /// <summary>Creates a copy that shares the source object's parts.</summary>
-    private Task<ObjectSummary> ShareAsync(S3Request request, StoredObject source, ObjectMetadata metadata) => catalog.WriteAsync(
-        async db =>
+    private async Task<ObjectSummary> ShareAsync(S3Request request, StoredObject source, ObjectMetadata metadata)
+    {
+        await store.AdmitRowsAsync(RowSize.Fixed, request.Aborted);
+        return await catalog.WriteAsync(CommitSharedAsync, request.Aborted);
+
+        async Task<ObjectSummary> CommitSharedAsync(SqlSession db)
         {
             KeyState state = await db.FindKeyAsync(request.Bucket, request.Key);
             await BucketEncodings.RequireSameAsync(db, request.Source!.Bucket.Id, request.Bucket.Id);
@@ -118,15 +125,16 @@ internal sealed class WriteEndpoints(
             ObjectSummary summary =
                 source.Summary with { Key = request.Key, Modified = Now, Attributes = metadata.Attributes, Superseded = null };
             return await PutAsync(db, request, state, new StoredObject(summary, metadata.Headers, source.Parts));
-        },
-        request.Aborted);
+        }
+    }
 
-    private static async Task<ObjectSummary> PutAsync(SqlSession db, S3Request request, KeyState state, StoredObject stored)
+    private async Task<ObjectSummary> PutAsync(SqlSession db, S3Request request, KeyState state, StoredObject stored)
     {
         ObjectAttributes attributes = stored.Summary.Attributes;
         RequireReplaceable(request, state.Bucket, state.Current, stored.Summary.Size);
         await BucketSettingEndpoints.RequireUsersAsync(db, attributes.Acl, state.Bucket.Owner, attributes.Owner);
         ObjectSummary created = await db.PutObjectAsync(state, stored);
+        budget.CountLongRow(RowSize.Of(stored));
         string eventName = request switch
         {
             { Source: not null } => EventNames.Copy,
