@@ -104,12 +104,15 @@ public abstract class Place : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
-    protected Task AddServerAsync(string name, string[] arguments, Dictionary<string, string> environment)
+    protected Task AddServerAsync(string name, string[] arguments, Dictionary<string, string> environment) => AddProcessAsync(
+        name,
+        ["--data", Path.Combine(Folder, name), "--keys", Path.Combine(Folder, "keys"), "--dev", "true", "--s3-day", Day, .. arguments],
+        environment);
+
+    protected Task AddProcessAsync(string name, string[] arguments, Dictionary<string, string> environment)
     {
         (environment["Walrus__S3AccessKey"], environment["Walrus__S3SecretKey"]) = (AccessKey, SecretKey);
-        _launchers[name] = () => ServerProcessHandle.StartAsync(
-            ["--data", Path.Combine(Folder, name), "--keys", Path.Combine(Folder, "keys"), "--dev", "true", "--s3-day", Day, .. arguments],
-            environment.Concat(Environment).ToDictionary());
+        _launchers[name] = () => ServerProcessHandle.StartAsync(arguments, environment.Concat(Environment).ToDictionary());
         return StartAsync(name);
     }
 
