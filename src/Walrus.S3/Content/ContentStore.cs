@@ -2,7 +2,6 @@ using System.Threading.RateLimiting;
 using Walrus.Core.Encoding;
 using Walrus.Grains.Time;
 using Walrus.Http;
-using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
@@ -75,10 +74,6 @@ internal sealed class ContentStore(
         while (bytes > 0 && !budget.TryAdmitRows(bytes))
             await writer.RequireRoomAsync(budget.DemandOfRows(bytes), cancellationToken);
     }
-
-    /// <summary>Checks the room for a setting that grows. The root key is exempt, so that it can always administer a full server.</summary>
-    public Task AdmitSettingAsync(Caller caller, long growth, CancellationToken cancellationToken) =>
-        caller.Key is { IsRoot: true } ? Task.CompletedTask : AdmitRowsAsync(growth, cancellationToken);
 
     /// <summary>Tells maintenance that an upload still needs these blobs, although no object references them yet.</summary>
     public Task ProtectAsync(Bucket bucket, IEnumerable<NewExtent> extents, CancellationToken cancellationToken) => catalog.WriteAsync(

@@ -1,6 +1,5 @@
 using Walrus.Client.S3;
 using Walrus.S3.Catalog;
-using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Rewinding;

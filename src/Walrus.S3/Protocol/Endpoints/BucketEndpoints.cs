@@ -4,7 +4,6 @@ using Walrus.Client.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Admission;
@@ -57,7 +56,7 @@ internal sealed class BucketEndpoints(
         if (request.Found.Bucket is null)
         {
             await columns.RequireSupportAsync(bucket.Encoding, request.Aborted);
-            await store.AdmitSettingAsync(request.Caller, 2 * RowSize.Fixed + bucket.Settings.Encode().Length, request.Aborted);
+            await store.AdmitSettingAsync(request, 2 * RowSize.Fixed + bucket.Settings.Encode().Length);
         }
 
         if ((request.Found.Bucket ?? await catalog.WriteAsync(db => TryInsertAsync(db, bucket), request.Aborted)) is { } existing)

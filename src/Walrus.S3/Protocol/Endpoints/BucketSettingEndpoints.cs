@@ -8,6 +8,7 @@ using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
@@ -163,7 +164,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
     public async Task ChangeAsync(S3Request request, Func<Bucket, BucketSettings> change)
     {
         long growth = change(request.Bucket).Encode().Length - request.Bucket.Settings.Encode().Length;
-        await store.AdmitSettingAsync(request.Caller, growth, request.Aborted);
+        await store.AdmitSettingAsync(request, growth);
         await catalog.WriteAsync(SaveAsync, request.Aborted);
 
         async Task SaveAsync(SqlSession db)

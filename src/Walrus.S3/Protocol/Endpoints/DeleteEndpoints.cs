@@ -1,10 +1,10 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using Walrus.Grains.Time;
-using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
 

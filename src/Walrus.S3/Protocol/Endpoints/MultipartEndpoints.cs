@@ -6,7 +6,6 @@ using Walrus.Client.S3;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Admission;

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Http;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 
@@ -88,7 +88,7 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, ContentSto
     {
         ObjectAttributes before = request.RequireObject(request.Found.Object).Summary.Attributes;
         long growth = RowSize.Of(change(request.Bucket, before)) - RowSize.Of(before);
-        await store.AdmitSettingAsync(request.Caller, growth, request.Aborted);
+        await store.AdmitSettingAsync(request, growth);
         await ChangeAsync(request, change);
     }
 

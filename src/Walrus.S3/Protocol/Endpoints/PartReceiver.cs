@@ -1,7 +1,6 @@
 using Walrus.Client.Reading;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;

@@ -10,6 +10,7 @@ using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 using Walrus.S3.Notifications;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Endpoints;

@@ -49,7 +49,8 @@ internal static class S3Run
     private static Task<CliRun> OfAsync(TimeProvider clock, string? answer, string[] arguments) => Task.Run(() =>
     {
         using StringWriter output = new(), error = new();
-        using CommandConsole console = new(output, error, errorIsTerminal: false, clock) { ReadAnswer = answer is null ? null : () => answer };
+        Func<string?>? read = answer is null ? null : () => answer;
+        using CommandConsole console = new(output, error, errorIsTerminal: false, clock) { ReadAnswer = read };
         return new CliRun(CommandLine.Run(["s3", .. arguments], console), output.ToString(), error.ToString());
     });
 }

@@ -209,7 +209,7 @@ public sealed class ServedServerTests : IAsyncDisposable
         await _site.RestartAsync();
         Assert.Empty(await ReadOffersAsync());
 
-        await RequireAsync("PUT", $"{Plain}/_walrus/undo/photos?period=7d");
+        await _site.SendAsync(_site.Sign("PUT", $"{Plain}/_walrus/undo/photos?period=7d"));
         Assert.Contains("--s3-strict-undo true", Assert.Single(await ReadOffersAsync()).Remedy, StringComparison.Ordinal);
         await _site.Server.Services.Job("outlook").SettleAsync(CancellationToken.None);
         await _site.Server.Gateway.WaitForAsync(

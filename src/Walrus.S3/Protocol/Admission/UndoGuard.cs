@@ -1,7 +1,8 @@
 using Walrus.Client.Text;
+using Walrus.S3.Access;
 using Walrus.S3.Model;
 
-namespace Walrus.S3.Access;
+namespace Walrus.S3.Protocol.Admission;
 
 /// <summary>
 /// Decides whose S3 requests may destroy what a bucket with undo keeps. Only the root key's may, and with <c>--s3-strict-undo</c> none,

@@ -1,7 +1,6 @@
-using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
-namespace Walrus.S3.Content.Room;
+namespace Walrus.S3.Catalog;
 
 /// <summary>Estimates the bytes that a row of the catalog takes in a snapshot.</summary>
 internal static class RowSize
