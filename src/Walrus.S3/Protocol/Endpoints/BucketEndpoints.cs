@@ -14,7 +14,8 @@ using static Walrus.S3.Protocol.Requests.S3Xml;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Lists, creates, converts and deletes buckets.</summary>
-internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, ColumnStores columns, SharingCheck sharing, UpgradeGate gate)
+internal sealed class BucketEndpoints(
+    CatalogDatabase catalog, S3Setup setup, ColumnStores columns, ContentStore store, SharingCheck sharing, UpgradeGate gate)
 {
     private const string ArnHeader = "x-amz-bucket-arn";
 
@@ -53,7 +54,11 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
         if (request.Found.Bucket is null && undo > TimeSpan.Zero)
             gate.RequireUndo();
         if (request.Found.Bucket is null)
+        {
             await columns.RequireSupportAsync(bucket.Encoding, request.Aborted);
+            await store.AdmitSettingAsync(request, 2 * RowSize.Fixed + bucket.Settings.Encode().Length);
+        }
+
         if ((request.Found.Bucket ?? await catalog.WriteAsync(db => TryInsertAsync(db, bucket), request.Aborted)) is { } existing)
             RequireSameBucket(request, existing, bucket);
         request.Response.Headers.Location = $"/{bucket.Name}";
@@ -89,8 +94,8 @@ internal sealed class BucketEndpoints(CatalogDatabase catalog, S3Setup setup, Co
     public async Task DeleteAsync(S3Request request)
     {
         // Otherwise a stolen key could replace an empty bucket with one that has no undo.
-        if (request.Bucket.Settings.Undo is not null && request.Caller.Key?.IsRoot != true)
-            throw request.Bucket.RefuseForUndo("delete it");
+        if (setup.Settings.Restrains(request.Caller, request.Bucket))
+            throw UndoGuard.Refuse(request.Bucket, "delete the bucket");
         await catalog.WriteAsync(db => db.DeleteBucketAsync(request.Bucket), request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }

@@ -6,7 +6,9 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Client.Text;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
@@ -34,7 +36,7 @@ internal sealed record BucketSetting(S3Action Get, Func<S3Request, Task> AnswerA
 /// <summary>
 /// The endpoints for bucket settings, with one table entry per setting. Each change is applied to the settings as read in its transaction.
 /// </summary>
-internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup setup)
+internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup setup, ContentStore store)
 {
     private const string TransitionHeader = "x-amz-transition-default-minimum-object-size";
 
@@ -97,7 +99,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
             Field("Status", request.Bucket.Settings.Versioning is not Versioning.Off and var state ? $"{state}" : null)))
         {
             Put = S3Action.PutBucketVersioning,
-            Read = ReadVersioning,
+            Read = request => ReadVersioning(request, setup.Settings),
         },
         ["object-lock"] = new(
             S3Action.GetBucketObjectLockConfiguration, Answer("object-lock", "ObjectLockConfigurationNotFoundError", DescribeLock))
@@ -159,16 +161,21 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    public Task ChangeAsync(S3Request request, Func<Bucket, BucketSettings> change) => catalog.WriteAsync(
-        async db =>
+    public async Task ChangeAsync(S3Request request, Func<Bucket, BucketSettings> change)
+    {
+        long growth = change(request.Bucket).Encode().Length - request.Bucket.Settings.Encode().Length;
+        await store.AdmitSettingAsync(request, growth);
+        await catalog.WriteAsync(SaveAsync, request.Aborted);
+
+        async Task SaveAsync(SqlSession db)
         {
             Bucket now = await db.RequireBucketAsync(request.Bucket);
             BucketSettings changed = change(now);
             if (changed.Acl != now.Settings.Acl)
                 await RequireUsersAsync(db, changed.Acl, now.Owner);
             await db.SaveSettingsAsync(now, changed);
-        },
-        request.Aborted);
+        }
+    }
 
     /// <summary>
     /// Rejects grants to unknown users, because a grant to a misspelled name would go to whoever is later given that name.
@@ -290,7 +297,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         Field("BlockPublicAcls", block.BlockPublicAcls), Field("IgnorePublicAcls", block.IgnorePublicAcls),
         Field("BlockPublicPolicy", block.BlockPublicPolicy), Field("RestrictPublicBuckets", block.RestrictPublicBuckets));
 
-    private static Func<Bucket, BucketSettings> ReadVersioning(S3Request request)
+    private static Func<Bucket, BucketSettings> ReadVersioning(S3Request request, S3Settings server)
     {
         XElement xml = Parse(request.Document, "VersioningConfiguration");
         if (xml.Text("MfaDelete") == "Enabled")
@@ -313,7 +320,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
             var settings when state == Versioning.Enabled => settings with { Versioning = state },
             { HasLock: true } =>
                 throw new S3Exception(409, "InvalidBucketState", "A bucket with an object lock cannot suspend versioning."),
-            { Undo: not null } when request.Caller.Key is not { IsRoot: true } => throw bucket.RefuseForUndo("suspend versioning"),
+            _ when server.Restrains(request.Caller, bucket) => throw UndoGuard.Refuse(bucket, "suspend versioning"),
 
             // Overwritten objects are no longer kept, so the bucket can no longer promise undo.
             var settings => settings with { Versioning = state, Undo = null },

@@ -2,7 +2,9 @@ using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
 
@@ -16,14 +18,16 @@ internal interface IEmergencySpace
 }
 
 /// <summary>Deletes keys and versions, one at a time or in bulk.</summary>
-internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock clock, IEmergencySpace? emergencySpace = null)
+internal sealed class DeleteEndpoints(
+    S3Setup setup, CatalogDatabase catalog, StoreBudget budget, NetworkClock clock, IEmergencySpace? emergencySpace = null)
 {
     public async Task DeleteAsync(S3Request request)
     {
         ObjectHeaders.RefuseMissingFeatures(request);
         Deletion entry = new(request.Key, request.Version, request.Header("If-Match")) { Permit = request.Permit };
         emergencySpace?.ReleaseForDeletion();
-        ObjectSummary? marker = await catalog.WriteAsync(db => DeleteAsync(db, request, entry), request.Aborted);
+        using MarkerRoom room = ClaimRoom(request, [entry]);
+        ObjectSummary? marker = await catalog.WriteAsync(db => DeleteAsync(db, request, entry, room), request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
         request.Response.Headers[S3Request.VersionHeader] = request.Version ?? marker?.VersionName;
         request.Response.Headers[S3Request.MarkerHeader] = marker is null ? null : "true";
@@ -37,24 +41,45 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock cloc
         if (results.Contains(null))
         {
             emergencySpace?.ReleaseForDeletion();
-            await catalog.WriteManyAsync(DeleteAllAsync, request.Aborted);
+            using MarkerRoom room = ClaimRoom(request, entries);
+            await catalog.WriteManyAsync(db => DeleteAllAsync(db, room), request.Aborted);
         }
 
         await request.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result!.Name.LocalName == "Error"));
 
-        async Task DeleteAllAsync(SqlSession db)
+        async Task DeleteAllAsync(SqlSession db, MarkerRoom room)
         {
             for (int index = 0; index < entries.Length; index++)
-                results[index] ??= await DeleteEntryAsync(db, request, entries[index]);
+                results[index] ??= await DeleteEntryAsync(db, request, entries[index], room);
         }
     }
 
+    /// <summary>Serves <c>walrus s3 delete-version</c>, which undo does not refuse. A lock still does.</summary>
+    public async Task DeleteVersionAsync(S3Request request, string name)
+    {
+        if (request.Parameter("key") is not { Length: > 0 } key || request.Version is not { } version)
+            throw S3Exception.InvalidArgument("The query needs a key and a versionId.");
+        emergencySpace?.ReleaseForDeletion();
+        await catalog.WriteAsync(
+            async db =>
+            {
+                Bucket bucket = await db.GetBucketAsync(name);
+                StoredObject target = await db.FindVersionAsync(bucket, key, version) ?? throw S3Exception.NoSuchVersion(key, version);
+                await RemoveAsync(db, request, bucket, target, clock.Calendar.GetUtcNow(), bypassesGovernance: false);
+            },
+            request.Aborted);
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    private MarkerRoom ClaimRoom(S3Request request, Deletion[] entries) =>
+        new(budget, request.Bucket, from entry in entries where entry is { Version: null, Refusal: null } select entry.Key);
+
     /// <summary>Deletes one entry. A rejected entry changes nothing, so it does not affect the others.</summary>
-    private async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry)
+    private async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry, MarkerRoom room)
     {
         try
         {
-            ObjectSummary? marker = await DeleteAsync(db, request, entry);
+            ObjectSummary? marker = await DeleteAsync(db, request, entry, room);
             return Element(
                 "Deleted",
                 Field("Key", entry.Key), Field("VersionId", entry.Version),
@@ -71,7 +96,7 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock cloc
         Field("Code", refusal.Code), Field("Message", refusal.Message));
 
     /// <summary>Returns the delete marker that was created or removed, if any.</summary>
-    private async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, Deletion entry)
+    private async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, Deletion entry, MarkerRoom room)
     {
         // A marker gets the time of its commit. With the request's time, a slow body would shorten the life of the version that it hides.
         DateTimeOffset now = clock.Calendar.GetUtcNow();
@@ -81,16 +106,32 @@ internal sealed class DeleteEndpoints(CatalogDatabase catalog, NetworkClock cloc
         if (entry.ETag is { } etag && !Conditions.Matches(etag, (target ?? throw S3Exception.NoSuchKey(entry.Key)).Summary.ETag))
             throw S3Exception.PreconditionFailed("If-Match");
         if (entry.Version is null)
-            return await db.DeleteKeyAsync(state, now, request.EventOrigin);
+            return await room.TryTakeAsync(db, state) ? await db.DeleteKeyAsync(state, now, request.EventOrigin) : null;
         if (target is null)
             return null;
 
-        if (request.Caller.Key is not { IsRoot: true })
-            state.Bucket.RequireUnprotected(target.Summary, now);
-        await db.DeleteVersionAsync(state.Bucket, target, now, entry.Permit.BypassesGovernance);
-        bool mayReveal = target.Summary.Superseded is null && state.Bucket.Settings.Versioning != Versioning.Off;
-        StoredObject? revealed = mayReveal ? (await db.FindKeyAsync(state.Bucket, entry.Key)).Current : null;
-        db.Events.AddDeletion(state.Bucket, target.Summary, request.EventOrigin, revealed);
+        if (setup.Settings.Restrains(request.Caller, state.Bucket) && state.Bucket.KeepsForUndo(target.Summary, now))
+            throw UndoGuard.RefuseDeletion(state.Bucket, target.Summary);
+        await RemoveAsync(db, request, state.Bucket, target, now, entry.Permit.BypassesGovernance);
         return target.Summary.IsMarker ? target.Summary : null;
+    }
+
+    private static async Task RemoveAsync(
+        SqlSession db, S3Request request, Bucket bucket, StoredObject target, DateTimeOffset now, bool bypassesGovernance)
+    {
+        await db.DeleteVersionAsync(bucket, target, now, bypassesGovernance);
+        bool mayReveal = target.Summary.Superseded is null && bucket.Settings.Versioning != Versioning.Off;
+        StoredObject? revealed = mayReveal ? (await db.FindKeyAsync(bucket, target.Summary.Key)).Current : null;
+        db.Events.AddDeletion(bucket, target.Summary, request.EventOrigin, revealed);
+        if (bucket.KeepsForUndo(target.Summary, now))
+            await RecordEarlyDeletionAsync(db, bucket, now);
+    }
+
+    /// <summary>Lets later rewinds warn of the gap. The time has whole seconds, so that a purge seldom rewrites the settings.</summary>
+    private static async Task RecordEarlyDeletionAsync(SqlSession db, Bucket bucket, DateTimeOffset now)
+    {
+        DateTimeOffset second = DateTimeOffset.FromUnixTimeSeconds(now.ToUnixTimeSeconds());
+        if (bucket.Settings.LastEarlyDeletion is not { } last || last < second)
+            await db.SaveSettingsAsync(bucket, bucket.Settings with { LastEarlyDeletion = second });
     }
 }
