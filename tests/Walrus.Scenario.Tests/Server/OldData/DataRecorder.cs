@@ -31,6 +31,8 @@ internal sealed class DataRecorder(string server, string output)
     {
         Directory.CreateDirectory(output);
         await OldServeTests.RecordAsync(_release, output);
+        await OldCommitLogTests.RecordAsync(_release, output);
+        await OldClusterTests.RecordAsync(_release, output);
         await OldSiteTests.RecordAsync(_release, output);
         await OldKeeperTests.RecordAsync(_release, output);
         await OldDiskTests.RecordAsync(_release, output);

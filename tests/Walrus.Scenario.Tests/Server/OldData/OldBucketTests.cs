@@ -30,6 +30,9 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v8", OldNetwork.Buckets, false)]
     [InlineData("v8", OldNetwork.Buckets, true)]
     [InlineData("v8", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
+    [InlineData("v9", OldNetwork.Buckets, false)]
+    [InlineData("v9", OldNetwork.Buckets, true)]
+    [InlineData("v9", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     public async Task The_buckets_of_an_earlier_version_are_unchanged_after_an_upgrade(string version, string name, bool fromSnapshots)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -48,6 +51,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v6")]
     [InlineData("v7")]
     [InlineData("v8")]
+    [InlineData("v9")]
     public async Task A_backup_of_an_earlier_version_restores_its_blobs_and_buckets(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.BackedUp);
@@ -68,6 +72,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v6")]
     [InlineData("v7")]
     [InlineData("v8")]
+    [InlineData("v9")]
     public async Task Locked_versions_are_restored_from_their_records_and_an_old_receipt_verifies(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Buckets);

@@ -56,6 +56,12 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>A server that <c>walrus serve</c> founded on four disks, which have its recovery copies and key shares.</summary>
     public const string Served = "served";
 
+    /// <summary>A served server that was killed while only its commit log had the last writes. It has balanced blobs and undo.</summary>
+    public const string Interrupted = "interrupted";
+
+    /// <summary>Two storage hosts and a gateway that share a secret. Their whole database is saved as a dump.</summary>
+    public const string Cluster = "cluster";
+
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 

@@ -1,13 +1,11 @@
 using System.Net;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using Walrus.Client.Files;
-using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Hosting.Serving;
 using Walrus.Server.Tests.Disks;
 using Walrus.Server.Tests.Recovery;
 using Walrus.Support.Servers;
+using static Walrus.Server.Tests.OldServer;
 
 namespace Walrus.Server.Tests;
 
@@ -18,7 +16,6 @@ namespace Walrus.Server.Tests;
 [LinuxOnly]
 public sealed class OldServeTests
 {
-    private const int Disks = 4;
     private const string KeyFile = "key.json", SiteFile = "site.json", Page = "<h1>A compact site</h1>";
     private const string Large = "/photos/large", Late = "/photos/late", Deleted = "/photos/deleted", Private = "/invoices/first";
 
@@ -31,6 +28,7 @@ public sealed class OldServeTests
 
     [Theory]
     [InlineData("v8")]
+    [InlineData("v9")]
     public async Task A_served_server_starts_with_the_disks_and_options_that_it_remembers(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Served);
@@ -48,6 +46,8 @@ public sealed class OldServeTests
     [Theory]
     [InlineData("v8", false)]
     [InlineData("v8", true)]
+    [InlineData("v9", false)]
+    [InlineData("v9", true)]
     public async Task A_served_server_is_rebuilt_from_its_disks(string version, bool losesDisk)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Served);
@@ -55,10 +55,9 @@ public sealed class OldServeTests
         Directory.Delete(network.Data, recursive: true);
         SimulatedDisks disks = PlugInDisks(network);
         if (losesDisk)
-            Array.ForEach(Directory.GetDirectories(disks.All.First().Folder), static folder => Directory.Delete(folder, recursive: true));
+            Erase(disks.All.First());
 
-        (await RecoveryChecks.RunAsync(["restore", "--from-disks", "--data", network.Data, .. SimulatedDisks.Option(disks.All)]))
-            .Succeeded();
+        await RestoreAsync(network, disks);
         await using HostedServer server = await ServeAsync(network, disks);
 
         Assert.Equal(rootKey, new S3Probe(network.Data).Variables["AWS_SECRET_ACCESS_KEY"]);
@@ -69,6 +68,7 @@ public sealed class OldServeTests
     /// <summary>The start finds the journals of the old copies writable, but dies before it has written any mark.</summary>
     [Theory]
     [InlineData("v8")]
+    [InlineData("v9")]
     public async Task A_served_server_is_rebuilt_from_its_old_copies_after_a_first_start_that_was_killed(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Served);
@@ -77,42 +77,25 @@ public sealed class OldServeTests
         RecoveryHardware hardware = new(disks);
         hardware.FailWrites(static path => path.Contains("mark-", StringComparison.Ordinal));
         await using (await HostedServer.ServeAsync(new ServeRequest(Disks: [], Options(network, ServerPorts.Find())), hardware))
-            await Until("every copy was about to get its mark", () => hardware.Faults >= Disks);
+            await Until("every copy was about to get its mark", () => hardware.Faults >= DiskCount);
         Directory.Delete(network.Data, recursive: true);
 
-        (await RecoveryChecks.RunAsync(["restore", "--from-disks", "--data", network.Data, .. SimulatedDisks.Option(disks.All)]))
-            .Succeeded();
+        await RestoreAsync(network, disks);
         await using HostedServer server = await ServeAsync(network, disks);
 
         await AssertServesAsync(network, server.Gateway);
         await server.StopAsync();
     }
 
-    /// <summary>Mounts a file system for each disk, which needs root. Only separate devices get recovery copies.</summary>
-    internal static async Task RecordAsync(ReleasedPrograms release, string output)
-    {
-        using OldNetwork network = OldNetwork.Create(OldNetwork.Served);
-        OldDisks.Create(network, Disks);
-        string[] folders = [.. OldDisks.ListFolders(network, Disks)];
-        foreach (string folder in folders)
-            await ServerProcess.RunAsync("mount", "-t", "tmpfs", "-o", "size=1g", "tmpfs", folder);
-        try
+    internal static Task RecordAsync(ReleasedPrograms release, string output) => OldServer.RecordAsync(
+        OldNetwork.Served, output, async network =>
         {
-            ServerPorts ports = ServerPorts.Find();
-            IEnumerable<string> options = Options(network, ports).SelectMany(static option => new[] { $"--{option.Key}", option.Value });
-            await using ServerProcessHandle server =
-                await release.StartAsync(["serve", .. folders, .. options, "--shards", "10", "--epoch", OldNetwork.Epoch], ports.Gateway);
+            await using ServerProcessHandle server = await StartReleaseAsync(release, network);
             await PublishAsync(release, network, server.Gateway);
             await FillAsync(network);
             await WaitForRecoveryAsync(server.Gateway);
             Assert.Equal(0, await server.TerminateAsync());
-            await network.PackAsync(output);
-        }
-        finally
-        {
-            await ServerProcess.RunAsync("umount", folders);
-        }
-    }
+        });
 
     private static async Task PublishAsync(ReleasedPrograms release, OldNetwork network, HttpClient gateway)
     {
@@ -162,49 +145,6 @@ public sealed class OldServeTests
         JsonElement site = JsonElement.Parse(await File.ReadAllTextAsync(Path.Combine(network.Root, SiteFile)));
         Assert.Equal(Page, await gateway.GetStringAsync($"/v1/sites/{site.GetProperty("siteId")}/index.html"));
     }
-
-    private static Task<NetworkStatusBody> WaitForRecoveryAsync(HttpClient gateway) => gateway.WaitForAsync(
-        "every disk has a recovery copy and a key share",
-        static status => status.Processes[0].Recovery is { State: RecoveryBody.Ready, Copies: Disks, KeyShares: Disks });
-
-    /// <summary>Moves the recorded disks' files to simulated disks, which the server sees as separate devices.</summary>
-    private static SimulatedDisks PlugInDisks(OldNetwork network)
-    {
-        SimulatedDisks disks = new(network.Root);
-        foreach (string folder in OldDisks.ListFolders(network, Disks))
-        {
-            DirectoryInfo recorded = new(folder);
-            recorded.MoveTo($"{folder}-recorded");
-            SimulatedDisk disk = disks.Add(Path.GetFileName(folder));
-            foreach (FileSystemInfo entry in recorded.GetFileSystemInfos())
-                Directory.Move(entry.FullName, Path.Combine(disk.Contents, entry.Name));
-        }
-
-        return disks;
-    }
-
-    /// <summary>Updates the paths that the server remembers, and leaves the rest of its files as the release wrote them.</summary>
-    private static async Task RelocateAsync(OldNetwork network, SimulatedDisks disks)
-    {
-        await OldDisks.RelocateAsync(network, Disks);
-        string file = new ServedFolder(network.Data).SettingsFile;
-        JsonNode settings = JsonNode.Parse(await File.ReadAllTextAsync(file))!;
-        settings["disks"] = new JsonArray([.. disks.All.Select(static disk => JsonValue.Create(disk.Folder))]);
-        await File.WriteAllTextAsync(file, settings.ToJsonString());
-    }
-
-    private static Task<HostedServer> ServeAsync(OldNetwork network, SimulatedDisks disks) =>
-        HostedServer.ServeAsync(new ServeRequest(Disks: [], Options(network, ServerPorts.Find())), disks);
-
-    private static Dictionary<string, string> Options(OldNetwork network, ServerPorts ports) => new()
-    {
-        ["data"] = network.Data,
-        ["bind"] = "127.0.0.1",
-        ["gateway-port"] = $"{ports.Gateway}",
-        ["node-base-port"] = $"{ports.NodeBase}",
-        ["s3-port"] = $"{FreePorts.Take()}",
-        ["dashboard-port"] = $"{FreePorts.Take()}",
-    };
 
     private static string ContentOf(string path) => string.Concat(Enumerable.Repeat(path, path is Large ? 6000 : 10));
 }
