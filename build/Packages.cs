@@ -7,10 +7,10 @@ namespace Walrus.Pack;
 internal sealed class Packages(Checkout checkout)
 {
     /// <summary>
-    /// The commit of release 1.4.0. The public API must stay compatible with this release. Earlier releases need no separate check, because
-    /// 1.4.0 includes their APIs.
+    /// The commit of release 1.5.0. The public API must stay compatible with this release. Earlier releases need no separate check, because
+    /// 1.5.0 includes their APIs.
     /// </summary>
-    private const string BaselineCommit = "b425844b";
+    private const string BaselineCommit = "f4023107";
 
     /// <summary>The platforms that the server runs on. RocksDB is not available for any others.</summary>
     public static readonly string[] Platforms = ["linux-x64", "linux-arm64", "osx-x64", "osx-arm64", "win-x64"];

@@ -67,6 +67,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     [InlineData(Release12)]
     [InlineData(Release13)]
     [InlineData(Release14)]
+    [InlineData(Release15)]
     public async Task Old_clients_work_on_a_new_network(string release)
     {
         _old = await Release.BuildAsync(release);

@@ -9,8 +9,8 @@ namespace Walrus.Cluster.Tests.Upgrades;
 public sealed class MixedShardMoveCampaign(ITestOutputHelper output)
 {
     [Theory]
-    [InlineData(ReleasedServer.Release13)]
     [InlineData(ReleasedServer.Release14)]
+    [InlineData(ReleasedServer.Release15)]
     public async Task Shards_move_between_old_and_new_releases_in_both_directions(string release)
     {
         await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);

@@ -6,9 +6,10 @@ namespace Walrus.Cluster.Tests.Upgrades;
 /// <summary>Builds the server of an earlier release from the Git history, and caches it under <c>artifacts/releases</c>.</summary>
 internal static class ReleasedServer
 {
-    /// <summary>The commits of releases 1.0.0 to 1.4.0.</summary>
+    /// <summary>The commits of releases 1.0.0 to 1.5.0.</summary>
     public const string
-        Release10 = "cdbf60f0", Release11 = "1116cca4", Release12 = "0a1f8fb8", Release13 = "908ba1bd", Release14 = "b425844b";
+        Release10 = "cdbf60f0", Release11 = "1116cca4", Release12 = "0a1f8fb8", Release13 = "908ba1bd", Release14 = "b425844b",
+        Release15 = "f4023107";
 
     private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = new();
 
