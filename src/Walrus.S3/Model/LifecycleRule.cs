@@ -49,18 +49,18 @@ internal sealed class Lifecycle(BucketSettings settings, TimeSpan day)
     }
 
     /// <summary>
-    /// Whether a rule deletes this version. A current delete marker is deleted only if it is also the key's only version. In a
-    /// bucket with undo, that setting alone decides about old versions and markers.
+    /// Whether a rule deletes this version. A current delete marker is deleted only if it is also the key's only version. Undo only
+    /// ever keeps more: it delays the rules for old versions, and removes the old versions and markers that no such rule matches.
     /// </summary>
     /// <param name="newerNoncurrent">The number of versions between this version and the latest.</param>
     /// <param name="now">The calendar's time.</param>
     public bool IsDue(ObjectSummary version, long newerNoncurrent, DateTimeOffset now) => version switch
     {
         _ when settings.IsRewinding(now) => false,
-        { Superseded: not null } or { IsMarker: true } when settings.Undo is not null => settings.HasOutlivedUndo(version, now),
-        { Superseded: { } since } => _rules.Any(rule =>
-            After(since, rule.NoncurrentDays) <= now && newerNoncurrent >= (rule.NewerNoncurrentVersions ?? 0)
-                && rule.Filter.Matches(version)),
+        { Superseded: not null } when settings.Undo is not null =>
+            settings.HasOutlivedUndo(version, now) && !IsKeptByRules(version, newerNoncurrent, now),
+        { Superseded: not null } => HasExpired(version, newerNoncurrent, now),
+        { IsMarker: true } when settings.Undo is not null => settings.HasOutlivedUndo(version, now),
         { IsMarker: true } => _rules.Any(rule =>
             (rule.RemovesDeleteMarkers == true || After(version.Modified, rule.Days) <= now) && rule.Filter.Matches(version)),
         _ => FindExpiry(version)?.Time <= now,
@@ -68,6 +68,15 @@ internal sealed class Lifecycle(BucketSettings settings, TimeSpan day)
 
     public bool IsDue(MultipartUpload upload, DateTimeOffset now) =>
         _rules.Any(rule => After(upload.Created, rule.UploadDays) <= now && rule.Filter.MatchesKey(upload.Key));
+
+    private bool IsKeptByRules(ObjectSummary old, long newerNoncurrent, DateTimeOffset now) =>
+        FindRulesForOld(old).Any() && !HasExpired(old, newerNoncurrent, now);
+
+    private bool HasExpired(ObjectSummary old, long newerNoncurrent, DateTimeOffset now) => FindRulesForOld(old).Any(rule =>
+        After(old.Superseded!.Value, rule.NoncurrentDays) <= now && newerNoncurrent >= (rule.NewerNoncurrentVersions ?? 0));
+
+    private IEnumerable<LifecycleRule> FindRulesForOld(ObjectSummary old) =>
+        _rules.Where(rule => rule.NoncurrentDays is not null && rule.Filter.Matches(old));
 
     private DateTimeOffset? After(DateTimeOffset start, int? days)
     {

@@ -72,6 +72,34 @@ public sealed class UndoTests(Networks networks)
     }
 
     [Fact]
+    public async Task An_old_version_stays_until_both_undo_and_its_lifecycle_rule_have_let_it_go()
+    {
+        await using WalrusNetwork network = await StartAsync();
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        await network.S3.SetUndoAsync(bucket.Name, TimeSpan.FromDays(3));
+        string rules = Keep("long", days: 5) + Keep("short", days: 1) + Keep("newest", days: 1, versions: 1);
+        await bucket.SetAsync("?lifecycle", "LifecycleConfiguration", rules);
+        foreach (string key in (string[])["long", "long", "newest", "newest", "newest", "other", "other", "short", "short"])
+            await bucket.PutAsync(key, [1]);
+
+        await PassDaysAsync(bucket, 2);
+        Assert.Equal(9, (await ListVersionsAsync(bucket)).Length);
+
+        await PassDaysAsync(bucket, 2);
+        Assert.Equal(["long", "long", "newest", "newest", "other", "short"], await ListVersionsAsync(bucket));
+
+        await PassDaysAsync(bucket, 3);
+        Assert.Equal(["long", "newest", "newest", "other", "short"], await ListVersionsAsync(bucket));
+
+        static string Keep(string prefix, int days, int? versions = null) => $"""
+            <Rule><ID>{prefix}</ID><Status>Enabled</Status><Filter><Prefix>{prefix}</Prefix></Filter><NoncurrentVersionExpiration>
+                <NoncurrentDays>{days}</NoncurrentDays>
+                {(versions is null ? "" : $"<NewerNoncurrentVersions>{versions}</NewerNoncurrentVersions>")}
+            </NoncurrentVersionExpiration></Rule>
+            """;
+    }
+
+    [Fact]
     public async Task A_rewind_is_refused_before_undo_was_set_and_beyond_its_reach()
     {
         await using WalrusNetwork network = await StartAsync();
