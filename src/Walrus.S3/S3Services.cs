@@ -54,6 +54,8 @@ internal static class S3Services
         services.AddSingleton<BucketMonitor>();
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BucketMonitor>());
         services.AddSingleton<KeyMonitor>().AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<KeyMonitor>());
+        services.AddSingleton<CalendarMonitor>();
+        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<CalendarMonitor>());
         services.AddSingleton<BlobExpiryOutlook>().AddSingleton<RescueRenewals>().AddSingleton<DiskRelief>().AddSingleton<RestoreCheck>();
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BlobExpiryOutlook>());
         services.AddSingleton<BlobRenewals>().AddJob<RenewalDriver>().AddJob<MaintenanceDriver>();

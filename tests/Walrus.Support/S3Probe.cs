@@ -10,6 +10,9 @@ internal sealed class S3Probe(string data)
         File.ReadLines(Path.Combine(data, "s3.env")).Select(static line => line.Split('=', 2))
             .ToDictionary(static pair => pair[0], static pair => pair[1]);
 
+    /// <summary>The clock that dates the signatures.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
     public async Task<string> SendAsync(
         HttpMethod method, string path, byte[]? body = null, HttpStatusCode expected = HttpStatusCode.OK,
         Dictionary<string, string>? query = null,
@@ -17,7 +20,7 @@ internal sealed class S3Probe(string data)
     {
         S3Signer signer = new(
             new Uri(Variables["AWS_ENDPOINT_URL"]), Variables["AWS_ACCESS_KEY_ID"],
-            Variables["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+            Variables["AWS_SECRET_ACCESS_KEY"], Clock);
         using HttpClient http = new();
         using HttpRequestMessage request = signer.CreateRequest(method, path, query, headers, body);
         using HttpResponseMessage response = await http.SendAsync(request);

@@ -27,6 +27,7 @@ internal static class S3Command
         new Command("snapshot", "Saves all names and keys on the network now.")
             .Calls(console, static async (s3, _, cancellationToken) => Describe(await s3.TakeSnapshotAsync(cancellationToken))),
         new Command("hold", "Manages the holds of `walrus backup --hold`. Needs the root key.") { ReleaseHold(console) },
+        AcceptClock(console),
         WebhookCommand.Create(console),
         new RestoreCommand(console).Create(),
         ReceiptCommand.Create(console),
@@ -93,6 +94,14 @@ internal static class S3Command
             });
     }
 
+    private static Command AcceptClock(CommandConsole console) =>
+        new Command("accept-clock", "Trusts the server's clock although it is behind a time that S3 has trusted. Needs the root key.")
+            .Calls(console, static async (s3, _, cancellationToken) =>
+            {
+                await s3.AcceptClockAsync(cancellationToken);
+                return new FieldReport().Add("clock", "accepted");
+            });
+
     public static Report Describe(S3SnapshotBody snapshot) => new(
         new FieldReport().Add("snapshot of", HumanText.Time(snapshot.Taken))
             .Add("buckets", snapshot.Buckets).Add("objects", snapshot.Objects).WriteText,
@@ -135,6 +144,7 @@ internal static class S3Command
         "SnapshotIsNewer" => "Run `walrus s3 restore` first. If the snapshot is useless or may be forged, add --discard-snapshot.",
         "SnapshotIsUsable" => "Run `walrus s3 restore` without --discard-snapshot.",
         "NoSuchLockRecord" => "Name the buckets.key that locked the versions with --old-key.",
+        "ClockIsAhead" => "If the clock is right, wait. Otherwise, correct it.",
         "UpgradeIncomplete" => "`walrus status` lists the processes.",
         "MalformedPolicy" => "Correct the policy, and run the command again.",
         "NoSuchHold" => "`walrus s3 status` shows the holds.",

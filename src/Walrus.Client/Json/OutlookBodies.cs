@@ -24,6 +24,9 @@ internal sealed record OutlookBody(
     public const string Ok = "ok", Unknown = "unknown", Notice = "notice", Warning = "warning", Critical = "critical";
     public const string Disk = "disk", Redundancy = "redundancy", Process = "process";
 
+    /// <summary>The name of the notice that S3 does not trust the machine's clock.</summary>
+    public const string Clock = "clock";
+
     public bool NeedsOperator() => Level is Warning or Critical;
 
     public bool NeedsAction() => NeedsOperator() || Level == Notice;
@@ -50,6 +53,7 @@ internal sealed record OutlookBody(
         return SecondsLeft switch
         {
             null when Kind == Redundancy => $"{Title} is {(Level == Notice ? "reduced" : "low")}",
+            null when IsClock() => $"{Title} is not trusted yet",
             null => $"{Title} needs attention",
             0 => $"{Title} {past}",
             _ => $"{Title} {future} {DescribeTimeLeft()}",
@@ -63,6 +67,7 @@ internal sealed record OutlookBody(
         null when Level == Unknown => Kind == Process || IsContent() ? "unknown" : "too little history",
         null when Kind == Redundancy && Level == Notice => "reduced",
         null when LacksMargin() => "no margin",
+        null when IsClock() => "not trusted yet",
         null when NeedsAction() => "at risk",
         null when Kind is "repair" or "handover" => "under way",
         null when Kind is "webhook" or "quota" => "within its limit",
@@ -82,6 +87,8 @@ internal sealed record OutlookBody(
         string?[] sentences = [$"{Headline()}{DescribeDate()}.", State, Consequence, Remedy, Command is null ? null : $"Run `{Command}`."];
         return string.Join(' ', sentences.OfType<string>());
     }
+
+    private bool IsClock() => (Kind, Name) is ("setting", Clock);
 }
 
 /// <summary>A periodic job of a process.</summary>

@@ -102,6 +102,9 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     public Task<S3EventCountBody> ClearEventsAsync(string webhook, bool includesWaiting, CancellationToken cancellationToken) =>
         ChangeEventsAsync($"/_walrus/webhooks/{webhook}/clear", new() { ["waiting"] = $"{includesWaiting}" }, cancellationToken);
 
+    public async Task AcceptClockAsync(CancellationToken cancellationToken) =>
+        RequireEmpty(await SendAsync(HttpMethod.Post, "/_walrus/accept-clock", [], cancellationToken));
+
     public Task<S3SnapshotBody> TakeSnapshotAsync(CancellationToken cancellationToken) =>
         RunLongAsync("/_walrus/snapshot", cancellationToken);
 

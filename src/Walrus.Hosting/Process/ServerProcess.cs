@@ -166,7 +166,7 @@ public sealed class ServerProcess : IAsyncDisposable
             Snapshots = LedgerData is null ? null : new LocalLedgerSnapshots(LedgerData.Snapshots),
             Events = _events,
             Checkpoints = _checkpoints,
-            Clock = new NetworkClock(time),
+            Clock = new NetworkClock(time) { DoubtsLeaps = !_options.Dev },
             Transport = _transport,
             Nodes = nodes,
             Disks = _nodes.Disks,

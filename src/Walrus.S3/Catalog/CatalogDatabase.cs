@@ -28,6 +28,7 @@ internal sealed class CatalogDatabase(
     private bool _isWriting;
     private volatile bool _isUpgraded;
     private long _failures, _lastSnapshot;
+    private long? _calendarSavedAt;
 
     private sealed record PendingWrite(Func<SqlSession, Task> RunAsync, bool IsLarge, CancellationToken Client)
     {
@@ -108,6 +109,13 @@ internal sealed class CatalogDatabase(
     {
         if (await QueryAsync(db => db.IsUsageStaleAsync(engine)))
             await WriteAsync(db => db.RecountIfStaleAsync(engine), CancellationToken.None);
+    }
+
+    /// <summary>Continues the calendar from its saved state. The database must be the current one.</summary>
+    public async Task ResumeCalendarAsync()
+    {
+        if (clock.Calendar is { TrustsAtOnce: false, IsResumed: false })
+            clock.Calendar.Resume(await QueryAsync(CalendarTable.ReadCalendarAsync));
     }
 
     private static IEnumerable<List<PendingWrite>> SplitIntoCommits(PendingWrite[] writes)
@@ -213,7 +221,7 @@ internal sealed class CatalogDatabase(
     {
         await OpenAsync();
         await using SqlSession db = await engine.BeginAsync(SessionKind.Write);
-        db.Now = clock.GetUtcNow();
+        (db.Now, db.Earliest) = (clock.GetUtcNow(), clock.Calendar.Earliest);
         CatalogSchema.AnnounceRelease(db, engine);
         CatalogIdentity? identity = null;
         db.Prefetch(CatalogIdentity.Query, row => (identity, db.LastId) = (CatalogIdentity.Read(row), row.GetInt64("last_id")));
@@ -228,17 +236,26 @@ internal sealed class CatalogDatabase(
         RequireSameDatabase(identity!);
         if (identity!.Version == CatalogSchema.Version)
             await events.WriteAsync(db);
+        bool savesCalendar = events.Count > 0 && IsCalendarDue();
+        if (savesCalendar)
+            db.SaveCalendarWithNames(clock.Calendar.State);
 
         // Always write a row, so that the commit waits for a standby. Even unchanged results may depend on an unconfirmed commit.
         db.Execute("UPDATE state SET last_id = $1", db.LastId);
         await db.CommitAsync();
         health.Report(Unwritable, null);
+        if (savesCalendar)
+            _calendarSavedAt = clock.GetTimestamp();
 
         // Rejected writes also wait for the commit, because the rejection may depend on an earlier write in the batch.
         batch.ForEach(static write => write.Done.TrySetFromTask(write.Outcome));
         foreach (string target in events.Targets)
             EventsQueued?.Invoke(target);
     }
+
+    // Release 1.0 may share an older schema, and stops writing once bucket_setting has any row.
+    private bool IsCalendarDue() => _isUpgraded && clock.Calendar.IsResumed
+        && (_calendarSavedAt is not { } last || clock.GetElapsedTime(last) >= Calendar.MaxSavedLag);
 
     private static async Task ApplyOrRollBackAsync(SqlSession db, PendingWrite write, bool needsSavepoint)
     {

@@ -5,7 +5,7 @@ using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
-/// <summary>A backup hold's number, and its end time on the network's clock. Later holds have higher numbers.</summary>
+/// <summary>A backup hold's number, and its end time. Later holds have higher numbers.</summary>
 internal sealed record HoldState(long Number, DateTimeOffset Ends, bool HasEnded);
 
 /// <summary>
@@ -120,12 +120,12 @@ internal static class HoldTable
     /// <summary>
     /// Adds a hold and returns its number. The number is based on the clock, so that a restored database does not reuse it.
     /// </summary>
-    public static async Task<long> AddHoldAsync(this SqlSession db, string name, TimeSpan duration)
+    public static async Task<long> AddHoldAsync(this SqlSession db, string name, DateTimeOffset end)
     {
         long number = Math.Max(db.Now.ToUnixTimeSeconds(), await db.FindLastHoldAsync() + 1);
 
         // End times must be unique, because they identify the hold that a retained quilt belongs to.
-        long ends = (db.Now + duration).ToUnixTimeMilliseconds();
+        long ends = end.ToUnixTimeMilliseconds();
         while (await db.NumberAsync("SELECT count(*) FROM backup_hold WHERE ended = 0 AND ends = $1", ends) > 0)
             ends++;
         db.Execute("INSERT INTO backup_hold VALUES ($1, $2, $3, $4, 0, 0, 0)", await db.NewIdAsync(), number, name, ends);

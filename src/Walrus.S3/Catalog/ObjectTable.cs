@@ -176,7 +176,7 @@ internal static class ObjectTable
             };
             summary = summary with { Id = kept.Id, Version = kept.Version, Superseded = kept.Superseded, Attributes = attributes };
             StoredObject unlocked = known with { Summary = kept with { Attributes = ObjectAttributes.None } };
-            await db.DeleteVersionAsync(bucket, unlocked, now, bypassesGovernance: false);
+            await db.DeleteVersionAsync(bucket, unlocked, bypassesGovernance: false);
         }
         else if (await db.FindVersionsAsync([summary.Id]) is not []
             || await db.FindVersionAsync(bucket, summary.Key, summary.Version ?? NullVersion) is not null)
@@ -207,7 +207,7 @@ internal static class ObjectTable
 
         if (state.Current is { } current)
         {
-            db.Remove(state.Bucket, current, now, bypassesGovernance: false);
+            db.Remove(state.Bucket, current, bypassesGovernance: false);
             db.Events.AddDeletion(state.Bucket, current.Summary, origin);
         }
 
@@ -217,10 +217,9 @@ internal static class ObjectTable
     /// <summary>
     /// Permanently deletes a version, unless it is locked. If it was the latest version, the previous one becomes current.
     /// </summary>
-    public static async Task DeleteVersionAsync(
-        this SqlSession db, Bucket bucket, StoredObject version, DateTimeOffset now, bool bypassesGovernance)
+    public static async Task DeleteVersionAsync(this SqlSession db, Bucket bucket, StoredObject version, bool bypassesGovernance)
     {
-        db.Remove(bucket, version, now, bypassesGovernance);
+        db.Remove(bucket, version, bypassesGovernance);
         if (version.Summary.Superseded is not null || bucket.Settings.Versioning == Versioning.Off)
             return;
 
@@ -292,7 +291,7 @@ internal static class ObjectTable
             _ => null,
         };
         if (replaced is not null)
-            db.Remove(bucket, replaced, now, bypassesGovernance: false);
+            db.Remove(bucket, replaced, bypassesGovernance: false);
         if (bucket.Settings.Versioning == Versioning.Off)
             return;
 
@@ -311,9 +310,9 @@ internal static class ObjectTable
             await db.RecordIfExposedAsync(bucket, current.Summary with { Superseded = now });
     }
 
-    private static void Remove(this SqlSession db, Bucket bucket, StoredObject version, DateTimeOffset now, bool bypassesGovernance)
+    private static void Remove(this SqlSession db, Bucket bucket, StoredObject version, bool bypassesGovernance)
     {
-        if (version.Summary.Attributes.FindLock(now, bypassesGovernance) is { } reason)
+        if (version.Summary.Attributes.FindLock(db.Earliest, bypassesGovernance) is { } reason)
             throw S3Exception.AccessDenied(reason);
         db.Execute($"DELETE FROM {TableOf(version)} WHERE id = $1", version.Summary.Id);
         db.Release(version.Segments);

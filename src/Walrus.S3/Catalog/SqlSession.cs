@@ -65,6 +65,9 @@ internal abstract class SqlSession : IAsyncDisposable
     /// <summary>The network's time at the start of the transaction.</summary>
     public DateTimeOffset Now { get; set; }
 
+    /// <summary>The calendar's earliest time at the start of a write. A lock or an undo period counts as ended only by this.</summary>
+    public DateTimeOffset Earliest { get; set; }
+
     /// <summary>The highest id in use. A write loads it with its first round trip.</summary>
     public long? LastId { get; set; }
 

@@ -21,7 +21,7 @@ internal sealed class LockTerms(BlobAccount account, NetworkClock clock)
     /// <summary>
     /// Returns the first epoch in which a lock with this date has certainly ended, even if the current epoch ends right now.
     /// </summary>
-    public long EpochAfter(DateTimeOffset until) => account.Epoch.Value + EpochsIn(until - clock.Calendar.GetUtcNow()) + 1;
+    public long EpochAfter(DateTimeOffset until) => account.Epoch.Value + EpochsIn(until - clock.Calendar.Trusted) + 1;
 
     /// <summary>
     /// Returns the number of epochs to buy for a blob. A deletable blob gets the maximum. A locked blob's space cannot be freed early, so

@@ -11,10 +11,16 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
     // Holds are written in pages, so that uploads wait for at most one page.
     private const int BlobsPerPage = 500;
 
+    // A production server's holds follow the calendar, so they do not end when the operator lets the network's clock catch up with a
+    // ledger that is ahead. In development, moving the network's clock ends them.
+    private DateTimeOffset Start => clock.DoubtsLeaps ? clock.Calendar.GetUtcNow() : clock.GetUtcNow();
+
+    private DateTimeOffset Earliest => clock.DoubtsLeaps ? clock.Calendar.Earliest : clock.GetUtcNow();
+
     /// <summary>Holds every quilt that contains only encrypted files, and returns once the hold is durable.</summary>
     public async Task<S3HoldBody> CreateAsync(string name, TimeSpan duration, CancellationToken cancellationToken)
     {
-        long number = await catalog.WriteAsync(db => db.AddHoldAsync(name, duration), cancellationToken);
+        long number = await catalog.WriteAsync(db => db.AddHoldAsync(name, Start + duration), cancellationToken);
         try
         {
             await HoldQuiltsAsync(number, cancellationToken);
@@ -41,10 +47,10 @@ internal sealed class BackupHolds(CatalogDatabase catalog, CatalogSnapshots snap
     /// <summary>Ends the holds that have expired, and returns their number.</summary>
     public async Task<int> EndDueAsync(CancellationToken cancellationToken)
     {
-        List<S3HoldBody> due = (await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync)).FindAll(hold => hold.Ends <= clock.GetUtcNow());
+        List<S3HoldBody> due = (await catalog.QueryAsync(HoldTable.ListActiveHoldsAsync)).FindAll(hold => hold.Ends <= Earliest);
         foreach (S3HoldBody hold in due)
             await ReleaseAsync(hold.Id, cancellationToken);
-        bool isReplacedDue = await catalog.QueryAsync(ReplacedBlobs.FindEndAsync) <= clock.GetUtcNow();
+        bool isReplacedDue = await catalog.QueryAsync(ReplacedBlobs.FindEndAsync) <= clock.Earliest;
         return due.Count + (isReplacedDue && await ReleaseReplacedAsync(cancellationToken) ? 1 : 0);
     }
 

@@ -19,7 +19,7 @@ internal sealed partial class BlobMaintenance(
     public Task<List<long>> FindBusyBucketsAsync() => catalog.ReadAsync<List<long>>(async db =>
     [
         .. await db.FindBusyBucketsAsync(SettlingTime, BlobNetwork.GracePeriod),
-        .. await db.FindBucketsWithDueLocksAsync(clock.Calendar.GetUtcNow()),
+        .. await db.FindBucketsWithDueLocksAsync(clock.Calendar.Earliest),
     ]);
 
     /// <summary>Updates the rows of these blobs to match the ledger. The replica must be up to date.</summary>

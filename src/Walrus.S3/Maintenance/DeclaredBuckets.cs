@@ -81,7 +81,7 @@ internal sealed partial class DeclaredBuckets(
         TimeSpan undo = declared.Undo ?? (found is null && !declared.HasPublicReads ? setup.Settings.Undo : had);
         if (undo > TimeSpan.Zero && undo != had)
             gate.RequireUndo();
-        bucket = bucket with { Settings = declared.ApplyTo(bucket.Settings).WithUndo(undo, clock.Calendar.GetUtcNow()) };
+        bucket = bucket with { Settings = declared.ApplyTo(bucket.Settings).WithUndo(undo, clock.Calendar) };
         if (found is null)
             await db.InsertBucketAsync(bucket.CreatedAs(encoding));
         else if (declared.Encoding is { } wanted && wanted != found.Encoding)

@@ -48,7 +48,7 @@ internal sealed partial class HoldRecovery(
         {
             // Keep retrying during the retention period. After that, treat the holds as lost, so that one unreadable snapshot cannot block
             // new snapshots forever.
-            if (clock.GetUtcNow() - newest.Label.Taken < SnapshotRetention.Period)
+            if (clock.Earliest - newest.Label.Taken < SnapshotRetention.Period)
                 throw S3Exception.ServiceUnavailable("A snapshot has the holds of later backups, but the nodes cannot deliver it.");
             LogHoldsLost(newest.Label.Taken);
             return;

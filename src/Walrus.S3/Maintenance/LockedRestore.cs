@@ -48,7 +48,7 @@ internal sealed class LockedRestore(
                 404, "NoSuchLockRecord", $"The account {key.Account.Address} has never locked a version in compliance mode.");
 
         await account.CatchUpAsync(cancellationToken);
-        RecordSearch search = new(network, permanent, terms, history, key, Now);
+        RecordSearch search = new(network, permanent, terms, history, key, clock.Calendar.Earliest);
         List<FoundVersion> found = await search.FindAsync(order.Before, cancellationToken);
         if (found.Count > 0 && (newer is not null || await snapshotRestore.HasMissedRestoreAsync(cancellationToken)))
             await catalog.WriteAsync(static db => SnapshotState.RecordRestored(db), cancellationToken);

@@ -99,7 +99,7 @@ internal sealed partial class MaintenanceDriver(
         try
         {
             // SQLite calls complete synchronously, so the work must run on another thread for the timeout to apply.
-            Task saving = Task.Run(() => Snapshots.TakeIfChangedAsync(abandoned), abandoned);
+            Task saving = Task.Run(() => SaveAsync(abandoned), abandoned);
             await saving.WaitAsync(StopTimeout, clock.Underlying, cancellationToken);
         }
         catch (Exception exception)
@@ -107,6 +107,12 @@ internal sealed partial class MaintenanceDriver(
             await abandon.CancelAsync();
             LogUnsaved(exception.Message);
         }
+    }
+
+    private async Task SaveAsync(CancellationToken cancellationToken)
+    {
+        await services.GetRequiredService<CalendarMonitor>().SaveAsync(cancellationToken);
+        await Snapshots.TakeIfChangedAsync(cancellationToken);
     }
 
     private async Task CheckDatabaseAsync(CancellationToken cancellationToken)
@@ -166,6 +172,7 @@ internal sealed partial class MaintenanceDriver(
             hasWorked |= await keep(bucket).WaitAsync(cancellationToken);
         await Health.MeasureAsync();
         await services.GetRequiredService<ColumnStores>().ReportAsync(cancellationToken);
+        await services.GetRequiredService<CalendarMonitor>().SaveIfDueAsync(cancellationToken);
         return hasWorked;
     }
 

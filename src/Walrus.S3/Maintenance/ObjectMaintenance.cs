@@ -9,7 +9,7 @@ namespace Walrus.S3.Maintenance;
 
 /// <summary>
 /// Scans the versions of a bucket, resuming after a restart. It applies the lifecycle rules and the undo period, and encrypts objects that
-/// are no longer public. Ages are measured with <see cref="NetworkClock.Calendar"/>, like object timestamps.
+/// are no longer public. Ages are measured with <see cref="Calendar.Earliest"/>, so a wrong clock expires nothing.
 /// </summary>
 internal sealed class ObjectMaintenance(
     S3Setup setup, CatalogDatabase catalog, ProgressTable saved, ContentStore store, ContentReader reader, NetworkClock clock,
@@ -37,7 +37,7 @@ internal sealed class ObjectMaintenance(
 
     public int PagesPerStep { get; set; } = 50;
 
-    private DateTimeOffset Now => clock.Calendar.GetUtcNow();
+    private DateTimeOffset Now => clock.Calendar.Earliest;
 
     public async Task<IEnumerable<long>> FindBusyBucketsAsync()
     {
@@ -141,15 +141,15 @@ internal sealed class ObjectMaintenance(
 
         if (version.Summary is { Superseded: null, IsMarker: false })
         {
-            await db.DeleteKeyAsync(state, Now, EventOrigin.Lifecycle);
+            await db.DeleteKeyAsync(state, clock.Calendar.GetUtcNow(), EventOrigin.Lifecycle);
             return;
         }
 
         bool hidesVersions = version.Summary.Superseded is null && await db.HasOlderVersionAsync(bucket, version.Summary);
-        if (hidesVersions || version.Summary.Attributes.FindLock(Now, bypassesGovernance: false) is not null)
+        if (hidesVersions || version.Summary.Attributes.FindLock(db.Earliest, bypassesGovernance: false) is not null)
             return;
 
-        await db.DeleteVersionAsync(state.Bucket, version, Now, bypassesGovernance: false);
+        await db.DeleteVersionAsync(state.Bucket, version, bypassesGovernance: false);
         db.Events.AddDeletion(state.Bucket, version.Summary, EventOrigin.Lifecycle);
     }
 

@@ -34,7 +34,7 @@ internal sealed class VersionLocker(
         public required HashSet<long> Balanced { get; init; }
     }
 
-    private DateTimeOffset Now => clock.Calendar.GetUtcNow();
+    private DateTimeOffset Now => clock.Calendar.Earliest;
 
     /// <summary>Waits until the network enforces the version's lock. Returns immediately if the lock is not in compliance mode.</summary>
     public async Task<ObjectSummary> SecureAsync(ObjectSummary version, CancellationToken cancellationToken)

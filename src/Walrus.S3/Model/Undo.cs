@@ -1,5 +1,6 @@
 using Walrus.Client.S3;
 using Walrus.Client.Text;
+using Walrus.Grains.Time;
 
 namespace Walrus.S3.Model;
 
@@ -26,15 +27,16 @@ internal static class UndoRules
     public static TimeSpan GetUndoPeriod(this BucketSettings settings) => settings.Undo?.Period ?? TimeSpan.Zero;
 
     /// <summary>Sets the period, or turns undo off if it is zero. A longer period cannot reach versions that are already gone.</summary>
-    public static BucketSettings WithUndo(this BucketSettings settings, TimeSpan period, DateTimeOffset now)
+    public static BucketSettings WithUndo(this BucketSettings settings, TimeSpan period, Calendar calendar)
     {
         if (period == settings.GetUndoPeriod())
             return settings;
         if (period == TimeSpan.Zero)
             return settings with { Undo = null, Rewind = null };
 
-        DateTimeOffset since = settings.Undo is not { } old ? DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds())
-            : period > old.Period ? old.ReachAt(now)
+        DateTimeOffset now = DateTimeOffset.FromUnixTimeMilliseconds(calendar.GetUtcNow().ToUnixTimeMilliseconds());
+        DateTimeOffset since = settings.Undo is not { } old ? now
+            : period > old.Period ? old.ReachAt(calendar.Trusted)
             : old.Since;
         return settings with { Undo = new UndoSetting(period, since), Versioning = Versioning.Enabled, Rewind = null };
     }

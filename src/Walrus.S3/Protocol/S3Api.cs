@@ -84,6 +84,9 @@ internal sealed partial class S3Api(
         if (operation.NeedsCatalog)
         {
             await fence.RequireCurrentAsync(request.Aborted);
+
+            // The first check also loads the calendar's trusted time.
+            request.Now = clock.Calendar.GetUtcNow();
             await misplaced.CheckAsync(request, operation);
         }
 

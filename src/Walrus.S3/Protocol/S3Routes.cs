@@ -135,6 +135,7 @@ internal sealed class S3Routes(
             Route("RetryEvents", S3Action.Administer, request => notifications.RetryAsync(request, name)),
         ("POST", ["webhooks", string name, "clear"]) =>
             Route("ClearEvents", S3Action.Administer, request => notifications.ClearAsync(request, name)),
+        ("POST", ["accept-clock"]) => Route("AcceptClock", S3Action.Administer, management.AcceptClockAsync),
         ("GET", ["extents"]) => Route("ReadExtents", S3Action.Administer, management.ReadExtentsAsync),
         ("GET", ["extents", string id]) => Route("ReadExtent", S3Action.Administer, request => management.ReadExtentAsync(request, id)),
         ("GET", ["blobs", string id]) => Route("ReadBlob", S3Action.Administer, request => management.ReadBlobAsync(request, id)),

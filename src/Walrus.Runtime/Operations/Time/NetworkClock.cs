@@ -45,11 +45,18 @@ public sealed class NetworkClock : TimeProvider
     /// <summary>Whether this clock is also the <see cref="Calendar"/>. Only test networks set this.</summary>
     internal bool IsCalendar { get; init; }
 
+    /// <summary>Whether the <see cref="Calendar"/> doubts a leap of the machine's clock. Every production server sets this.</summary>
+    internal bool DoubtsLeaps { get; init; }
+
     /// <summary>
-    /// The clock for the dates that S3's users see and set: those of objects, lifecycle rules, locks and keys. It is normally the
+    /// The clock for the dates that S3's users see and set: those of objects, lifecycle rules, locks and keys. It normally follows the
     /// machine's. Signatures and timeouts never use it.
     /// </summary>
-    internal TimeProvider Calendar => IsCalendar ? this : _machine;
+    internal Calendar Calendar =>
+        field ?? LazyInitializer.EnsureInitialized(ref field, () => new(IsCalendar ? this : _machine, DoubtsLeaps ? _confirmed : null));
+
+    /// <summary>The network's time as far as the <see cref="Calendar"/> trusts it. Deletions by this clock's dates use it.</summary>
+    internal DateTimeOffset Earliest => DoubtsLeaps ? new[] { GetUtcNow(), Calendar.Earliest + Offset }.Min() : GetUtcNow();
 
     /// <summary>The timeouts that are measured in real time. Only test networks change them.</summary>
     internal Deadlines Deadlines { get; set; } = Deadlines.Production;

@@ -147,7 +147,7 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
                 : $"Versioning is suspended, so a rewind would remove objects. Run 'walrus s3 bucket set {bucket.Name} --versioning on'.");
         }
 
-        if (bucket.Settings.FindReach(Now) is { } reach && rewind.To < reach)
+        if (bucket.Settings.FindReach(clock.Calendar.Trusted) is { } reach && rewind.To < reach)
         {
             string cause = reach == bucket.Settings.Undo!.Since
                 ? "when undo was set or lengthened"

@@ -57,7 +57,11 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
         health.Report(Outdated, isLoading ? null : refusal);
         _isRefusing = refusal is not null;
         if (refusal is null)
+        {
             setup.CopiedVersion = null;
+            await catalog.ResumeCalendarAsync();
+        }
+
         _approval = refusal is null ? new Approval(failures, newest?.Blob.Id) : null;
         return refusal is null ? state : throw S3Exception.ServiceUnavailable(refusal);
     }

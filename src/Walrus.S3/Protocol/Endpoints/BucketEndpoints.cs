@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.S3;
+using Walrus.Grains.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
@@ -15,7 +16,8 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Lists, creates, converts and deletes buckets.</summary>
 internal sealed class BucketEndpoints(
-    CatalogDatabase catalog, S3Setup setup, ColumnStores columns, ContentStore store, SharingCheck sharing, UpgradeGate gate)
+    CatalogDatabase catalog, S3Setup setup, ColumnStores columns, ContentStore store, SharingCheck sharing, UpgradeGate gate,
+    NetworkClock clock)
 {
     private const string ArnHeader = "x-amz-bucket-arn";
 
@@ -50,7 +52,7 @@ internal sealed class BucketEndpoints(
         ObjectHeaders.RefuseMissingFeatures(request);
         RequestAccess.RefuseDeniedSettings(request, bucket);
         TimeSpan undo = ReadUndo(request) ?? (bucket.IsPublic ? TimeSpan.Zero : setup.Settings.Undo);
-        bucket = bucket with { Settings = bucket.Settings.WithUndo(undo, request.Now) };
+        bucket = bucket with { Settings = bucket.Settings.WithUndo(undo, clock.Calendar) };
         if (request.Found.Bucket is null && undo > TimeSpan.Zero)
             gate.RequireUndo();
         if (request.Found.Bucket is null)

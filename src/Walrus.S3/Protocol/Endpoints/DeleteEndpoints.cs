@@ -110,7 +110,7 @@ internal sealed class DeleteEndpoints(
         if (target is null)
             return null;
 
-        if (setup.Settings.Restrains(request.Caller, state.Bucket) && state.Bucket.KeepsForUndo(target.Summary, now))
+        if (setup.Settings.Restrains(request.Caller, state.Bucket) && state.Bucket.KeepsForUndo(target.Summary, db.Earliest))
             throw UndoGuard.RefuseDeletion(state.Bucket, target.Summary);
         await RemoveAsync(db, request, state.Bucket, target, now, entry.Permit.BypassesGovernance);
         return target.Summary.IsMarker ? target.Summary : null;
@@ -119,11 +119,11 @@ internal sealed class DeleteEndpoints(
     private static async Task RemoveAsync(
         SqlSession db, S3Request request, Bucket bucket, StoredObject target, DateTimeOffset now, bool bypassesGovernance)
     {
-        await db.DeleteVersionAsync(bucket, target, now, bypassesGovernance);
+        await db.DeleteVersionAsync(bucket, target, bypassesGovernance);
         bool mayReveal = target.Summary.Superseded is null && bucket.Settings.Versioning != Versioning.Off;
         StoredObject? revealed = mayReveal ? (await db.FindKeyAsync(bucket, target.Summary.Key)).Current : null;
         db.Events.AddDeletion(bucket, target.Summary, request.EventOrigin, revealed);
-        if (bucket.KeepsForUndo(target.Summary, now))
+        if (bucket.KeepsForUndo(target.Summary, db.Earliest))
             await RecordEarlyDeletionAsync(db, bucket, now);
     }
 

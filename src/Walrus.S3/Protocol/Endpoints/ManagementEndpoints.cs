@@ -18,7 +18,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>The endpoints for <c>walrus s3</c> and the dashboard. Requests are signed like any other, and responses are JSON.</summary>
 internal sealed class ManagementEndpoints(
     CatalogDatabase catalog, BlobAccount account, CatalogSnapshots snapshots, SnapshotRestore snapshotRestore, ContentReader reader,
-    BackupHolds holds, RestoreCheck restoreCheck, IServiceProvider services)
+    BackupHolds holds, RestoreCheck restoreCheck, CalendarMonitor calendar, IServiceProvider services)
 {
     /// <summary>The first path segment of these endpoints. It is not a valid bucket name.</summary>
     public const string Prefix = "_walrus";
@@ -63,6 +63,12 @@ internal sealed class ManagementEndpoints(
             : long.TryParse(id, out long number) && await holds.ReleaseAsync(number, request.Aborted);
         if (!isReleased)
             throw new S3Exception(404, "NoSuchHold", $"The hold '{id}' does not exist, or has ended.");
+        request.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+
+    public async Task AcceptClockAsync(S3Request request)
+    {
+        await calendar.AcceptClockAsync(request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 

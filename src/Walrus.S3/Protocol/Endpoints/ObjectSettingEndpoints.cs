@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
@@ -12,7 +13,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>
 /// The endpoints for a version's ACL, tags, retention and legal hold. Changing these settings does not create a new version.
 /// </summary>
-internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, ContentStore store, VersionLocker locker)
+internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, ContentStore store, VersionLocker locker, NetworkClock clock)
 {
     public static Task GetAclAsync(S3Request request)
     {
@@ -63,7 +64,7 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, ContentSto
             LockDocument.RequireLock(bucket);
             if (retention != stored.Retention)
                 LockDocument.RequireBounded(retention, request.Now);
-            return stored.WithRetention(retention, request.Now, request.Permit.BypassesGovernance);
+            return stored.WithRetention(retention, clock.Calendar.Earliest, request.Permit.BypassesGovernance);
         });
         await locker.SecureAsync(changed, request.Aborted);
     }

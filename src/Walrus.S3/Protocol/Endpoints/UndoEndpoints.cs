@@ -22,7 +22,7 @@ internal sealed class UndoEndpoints(CatalogDatabase catalog, UpgradeGate gate, R
             async db =>
             {
                 Bucket bucket = await db.GetBucketAsync(name);
-                await db.SaveSettingsAsync(bucket, bucket.Settings.WithUndo(period, clock.Calendar.GetUtcNow()));
+                await db.SaveSettingsAsync(bucket, bucket.Settings.WithUndo(period, clock.Calendar));
             },
             request.Aborted);
         request.Response.StatusCode = StatusCodes.Status204NoContent;
@@ -36,7 +36,7 @@ internal sealed class UndoEndpoints(CatalogDatabase catalog, UpgradeGate gate, R
         {
             Bucket bucket = await db.GetBucketAsync(name);
             DateTimeOffset now = clock.Calendar.GetUtcNow();
-            bool hasRunForPeriod = bucket.Settings.WithUndo(period, now).Undo?.Since <= now - period;
+            bool hasRunForPeriod = bucket.Settings.WithUndo(period, clock.Calendar).Undo?.Since <= now - period;
             return hasRunForPeriod ? await db.CountEndedByAsync(bucket, now - period) : 0;
         });
         await request.Response.WriteAsJsonAsync(new S3OutlivedBody(outlived), S3Json.Default.S3OutlivedBody);

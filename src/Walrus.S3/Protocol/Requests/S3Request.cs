@@ -107,8 +107,8 @@ internal sealed class S3Request
     /// <summary>The bucket and key as the client encoded them.</summary>
     public string RawResource { get; }
 
-    /// <summary>The time at which the request arrived, by the machine's clock.</summary>
-    public DateTimeOffset Now { get; }
+    /// <summary>The time at which the request arrived, by the calendar.</summary>
+    public DateTimeOffset Now { get; set; }
 
     /// <summary>Whether a POST to this URL is a form upload.</summary>
     public bool IsForm { get; }

@@ -22,7 +22,7 @@ namespace Walrus.Server.Tests;
 [LinuxOnly]
 public sealed class OldCommitLogTests
 {
-    private const string Bucket = "photos", MomentFile = "moment.txt", Crash = "server_crashed";
+    private const string Bucket = "photos", MomentFile = "moment.txt";
     private const string Large = "/photos/large", Replaced = "/photos/replaced", Deleted = "/photos/deleted", Last = "/photos/last";
 
     // Balanced blobs need more shards than the other recorded networks have.
@@ -133,7 +133,8 @@ public sealed class OldCommitLogTests
     private static async Task<int> CountCrashesAsync(HttpClient gateway)
     {
         JsonElement history = JsonElement.Parse(await gateway.GetStringAsync("/v1/network/history", Test));
-        return ApiJson.Read<HistoryBody>(history).Incidents.Count(static incident => incident.Problem == Crash);
+        IncidentBody[] incidents = ApiJson.Read<HistoryBody>(history).Incidents;
+        return incidents.Where(static incident => incident.Problem == IncidentBody.Crashed).Sum(static crash => crash.Count);
     }
 
     private static string ContentOf(string path) => string.Concat(Enumerable.Repeat(path, path is Large or Last ? 30_000 : 10));

@@ -45,6 +45,26 @@ public sealed class ClusterRecoveryTests(PostgresServer postgres) : IAsyncDispos
         await WaitForCopiesAsync();
     }
 
+    [Fact]
+    public async Task A_new_gateway_whose_clock_is_behind_gets_the_trusted_time_from_the_database()
+    {
+        _database = await postgres.CreateDatabaseAsync($"clock_{Guid.NewGuid():N}");
+        await Task.WhenAll(StartAsync(0), StartAsync(1), StartAsync(Gateway));
+        await new S3Probe(DataOf(Gateway)).CallAsync("PUT /photos");
+        DateTimeOffset before = DateTimeOffset.UtcNow;
+        await new S3Probe(DataOf(Gateway)).CallAsync("PUT /photos/first", "first");
+        await _hosts[Gateway]!.StopAsync();
+        Directory.Delete(DataOf(Gateway), recursive: true);
+        ShiftedClock behind = new(TimeSpan.FromHours(-3));
+
+        _hosts[Gateway] = await HostedServer.StartAsync(ArgumentsOf(Gateway), SettingsOf(Gateway), time: behind);
+
+        S3Probe root = new(DataOf(Gateway)) { Clock = behind };
+        await root.CallAsync("PUT /photos/second", "second");
+        string modified = (await root.CallAsync("GET /photos?prefix=second")).ValueOf("LastModified");
+        Assert.True(DateTimeOffset.Parse(modified, null) >= before, modified);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await StopAsync();

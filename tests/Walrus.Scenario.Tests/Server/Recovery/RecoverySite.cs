@@ -35,6 +35,8 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public int Shards { get; init; } = 10;
 
+    public TimeProvider? Clock { get; init; }
+
     public bool? KeysOnDisks { get; set; } = true;
 
     /// <summary>
@@ -92,7 +94,7 @@ internal sealed class RecoverySite : IAsyncDisposable
     {
         await StopAsync();
         _server = await HostedServer.StartAsync(
-            [.. Arguments, .. options], environment: null, services => services.AddSingleton(Limits), hardware: Hardware);
+            [.. Arguments, .. options], environment: null, services => services.AddSingleton(Limits), Clock, hardware: Hardware);
     }
 
     public Task<string> RefusalAsync(params string[] options) => HostedServer.RefusalAsync([.. Arguments, .. options], hardware: Hardware);
