@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Win32.SafeHandles;
 using Walrus.Core.Encoding;
 using Walrus.Core.Files;
+using Walrus.Grains.Time;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Resuming;
@@ -25,6 +26,7 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
     private readonly SemaphoreSlim _free = new(1);
     private CancellationTokenSource? _present;
     private int _waiting;
+    private long _lastUse = time.GetTimestamp();
 
     /// <summary>The id in the upload's URL. Any client that knows it can continue the upload.</summary>
     public string Id => id;
@@ -36,7 +38,12 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
     public bool IsComplete { get; set; } = record.Status is not null;
 
     /// <summary>The time until the idle upload expires.</summary>
-    public TimeSpan TimeLeft => Record.LastUsed + (Record.Received == 0 ? EmptyRetention : Retention) - time.GetUtcNow();
+    public TimeSpan TimeLeft => Record.LastUsed + Lifetime - time.GetUtcNow();
+
+    /// <summary>Whether the upload may be deleted. The time of day may be wrong, so the steady clock must agree.</summary>
+    public bool HasExpired => TimeLeft < TimeSpan.Zero && time.GetElapsedTime(_lastUse) >= new[] { Lifetime, Calendar.Probation }.Min();
+
+    private TimeSpan Lifetime => Record.Received == 0 ? EmptyRetention : Retention;
 
     /// <summary>Whether no request is currently using the upload.</summary>
     public bool IsIdle => _free.CurrentCount > 0;
@@ -80,6 +87,7 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
     public void Save(UploadRecord changed)
     {
         Record = changed with { LastUsed = time.GetUtcNow() };
+        _lastUse = time.GetTimestamp();
         files.Save(id, Record);
     }
 

@@ -56,7 +56,7 @@ internal sealed class ResumableUploads
     {
         foreach (ResumableUpload upload in _uploads.Values)
         {
-            if (upload.TimeLeft < TimeSpan.Zero && upload.IsIdle)
+            if (upload.HasExpired && upload.IsIdle)
                 Remove(upload);
         }
     }
