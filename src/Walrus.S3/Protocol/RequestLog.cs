@@ -1,5 +1,4 @@
-using System.Buffers;
-using System.Text.Json;
+using System.Net;
 using System.Threading.RateLimiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -26,12 +25,17 @@ internal sealed partial class RequestLog(S3Setup setup, NetworkClock clock, ILog
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
-    /// <param name="error">The refusal, or null if the request succeeded or its client went away.</param>
-    public void Add(S3Request request, string operation, int status, S3Exception? error, TimeSpan duration)
+    public void Add(RequestOutcome outcome)
     {
-        if (error is { Status: 403 } && FindKey(request) is { } key && MayLogRefusal(IsKnown(request) ? _ofKnownKeys : _ofUnknownKeys))
-            LogRefusal(operation, $"{request.BucketName}/{request.Key}".Visible(), key.Visible(), error.Message.Visible());
-        _file?.Add(Format(request, operation, status, error, duration));
+        if (outcome.Request is not { } request)
+        {
+            IPAddress? address = setup.Gateway.Proxies.DescribeClient(outcome.Http).Address;
+            _file?.Add(new RequestLine(outcome, clock.Calendar.GetUtcNow() - outcome.Duration, address, AccessKey: null).Format());
+            return;
+        }
+
+        WarnOfRefusal(outcome, request);
+        _file?.Add(new RequestLine(outcome, request.Now, request.From.Address, FindKey(request)).Format());
     }
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken) => StepResult.FailedIf(await AppendAsync());
@@ -64,57 +68,15 @@ internal sealed partial class RequestLog(S3Setup setup, NetworkClock clock, ILog
         return IsKnown(request) || S3Credentials.IsGenerated(id) ? id : $"{id[..Math.Min(4, id.Length / 3)]}…";
     }
 
-    private byte[] Format(S3Request request, string operation, int status, S3Exception? error, TimeSpan duration)
+    /// <summary>A bulk delete answers 200 although keys were refused, so the first of them stands for the request.</summary>
+    private void WarnOfRefusal(RequestOutcome outcome, S3Request request)
     {
-        ArrayBufferWriter<byte> line = new(512);
-        using (Utf8JsonWriter json = new(line))
-        {
-            json.WriteStartObject();
-            json.WriteString("time", request.Now);
-            Write("id", request.Http.TraceIdentifier);
-            Write("address", request.From.Address?.ToString());
-            Write("accessKey", FindKey(request));
-            Write("keyName", request.Caller.Key?.Name);
-            Write("operation", operation);
-            Write("action", request.Action?.ToString());
-            Write("bucket", request.BucketName);
-            Write("key", request.Key);
-            Write("version", request.Version);
-            WriteDeletions(json, request.Deletions);
-            json.WriteNumber("status", status);
-            Write("error", error?.Code);
-            Write("reason", error?.Message);
-            json.WriteNumber("ms", (long)duration.TotalMilliseconds);
-            json.WriteEndObject();
-
-            void Write(string name, string? value)
-            {
-                if (!string.IsNullOrEmpty(value))
-                    json.WriteString(name, value);
-            }
-        }
-
-        line.Write("\n"u8);
-        return line.WrittenSpan.ToArray();
-    }
-
-    private static void WriteDeletions(Utf8JsonWriter json, Deletions? deletions)
-    {
-        if (deletions is null)
+        Deletion? denied = request.Deletions?.Entries.FirstOrDefault(static entry => entry.Refusal is { Status: 403 });
+        if ((denied?.Refusal ?? outcome.Error) is not { Status: 403 } refusal || FindKey(request) is not { } accessKey)
             return;
-        json.WriteStartArray("deletions");
-        foreach (Deletion deletion in deletions.Entries)
-        {
-            json.WriteStartObject();
-            json.WriteString("key", deletion.Key);
-            if (deletion.Version is { } version)
-                json.WriteString("version", version);
-            if (deletion.Refusal is { } refusal)
-                json.WriteString("reason", refusal.Message);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
+        (string? bucket, string? key) = outcome.Subject;
+        if (MayLogRefusal(IsKnown(request) ? _ofKnownKeys : _ofUnknownKeys))
+            LogRefusal(outcome.Operation, $"{bucket}/{denied?.Key ?? key}".Visible(), accessKey.Visible(), refusal.Message.Visible());
     }
 
     private static bool MayLogRefusal(FixedWindowRateLimiter limit)

@@ -37,7 +37,10 @@ internal sealed partial class S3Api(
     public async Task HandleAsync(HttpContext http)
     {
         long start = Stopwatch.GetTimestamp();
-        http.TraceIdentifier = (Activity.Current?.TraceId ?? ActivityTraceId.CreateRandom()).ToHexString();
+
+        // A trace may have many requests, so its id cannot serve as theirs.
+        http.TraceIdentifier = ActivityTraceId.CreateRandom().ToHexString();
+        Activity.Current?.SetTag("aws.request_id", http.TraceIdentifier);
         (string name, int status) = ("Unknown", 0);
         S3Request? request = null;
         S3Exception? refusal = null;
@@ -65,15 +68,23 @@ internal sealed partial class S3Api(
         catch (Exception exception)
         {
             refusal = Translate(exception);
+
+            // This status remains if the client leaves before it has the refusal.
+            status = StatusCodes.Status499ClientClosedRequest;
             status = await (request?.Caller.Key is null ? RefuseStrangerAsync(http, name, exception) : RefuseAsync(http, name, exception));
         }
+        finally
+        {
+            Record(new RequestOutcome(http, request, name, status, refusal, Stopwatch.GetElapsedTime(start)));
+        }
+    }
 
-        TimeSpan duration = Stopwatch.GetElapsedTime(start);
-        metrics.CountRequest(name, status, duration);
-        if (request?.Caller.Key is { } key)
+    private void Record(RequestOutcome outcome)
+    {
+        metrics.CountRequest(outcome.Operation, outcome.Status, outcome.Duration);
+        if (outcome.Request is { Caller.Key: { } key } request)
             keys.RecordUse(key.AccessKey, request.Now);
-        if (request is not null)
-            log.Add(request, name, status, refusal, duration);
+        log.Add(outcome);
     }
 
     /// <summary>

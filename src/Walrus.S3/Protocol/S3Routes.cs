@@ -21,6 +21,8 @@ internal sealed class S3Routes(
     ManagementEndpoints management, StatusEndpoint status, LockEndpoints locks, WebsiteEndpoint website,
     NotificationEndpoints notifications, KeyEndpoints keys, UndoEndpoints undo, RequestBudget budget)
 {
+    public const string DeleteVersion = "DeleteVersion";
+
     public S3Operation Find(S3Request request)
     {
         string method = request.Http.Request.Method, subresource = FindSubresource(request);
@@ -122,7 +124,7 @@ internal sealed class S3Routes(
         ("PUT", ["encodings", string bucket]) =>
             Route("SetEncoding", S3Action.Administer, request => buckets.SetEncodingAsync(request, bucket)),
         ("DELETE", ["versions", string bucket]) =>
-            Route("DeleteVersion", S3Action.Administer, request => deletes.DeleteVersionAsync(request, bucket)),
+            Route(DeleteVersion, S3Action.Administer, request => deletes.DeleteVersionAsync(request, bucket)),
         ("GET", ["undo", string bucket]) => Route("CountOutlived", S3Action.Administer, request => undo.PreviewAsync(request, bucket)),
         ("PUT", ["undo", string bucket]) => Route("SetUndo", S3Action.Administer, request => undo.SetPeriodAsync(request, bucket)),
         ("POST", ["rewinds", string bucket]) => Route("Rewind", S3Action.Administer, request => undo.BeginRewindAsync(request, bucket)),

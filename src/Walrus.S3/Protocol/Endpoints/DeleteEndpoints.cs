@@ -37,20 +37,25 @@ internal sealed class DeleteEndpoints(
     {
         ObjectHeaders.RefuseMissingFeatures(request);
         (Deletion[] entries, bool isQuiet) = request.Deletions;
-        XElement?[] results = Array.ConvertAll(entries, static entry => entry.Refusal is { } refusal ? Describe(entry, refusal) : null);
-        if (results.Contains(null))
+        (Deletion Entry, ObjectSummary? Marker)[] results = Array.ConvertAll(entries, static entry => (entry, (ObjectSummary?)null));
+        if (entries.Any(static entry => entry.Refusal is null))
         {
             emergencySpace?.ReleaseForDeletion();
             using MarkerRoom room = ClaimRoom(request, entries);
             await catalog.WriteManyAsync(db => DeleteAllAsync(db, room), request.Aborted);
+
+            // The request log takes each key's outcome from here.
+            request.Deletions = new Deletions([.. results.Select(static result => result.Entry with { IsCommitted = true })], isQuiet);
         }
 
-        await request.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result!.Name.LocalName == "Error"));
+        await request.AnswerAsync(
+            "DeleteResult",
+            from result in results where !isQuiet || result.Entry.Refusal is not null select Describe(result.Entry, result.Marker));
 
         async Task DeleteAllAsync(SqlSession db, MarkerRoom room)
         {
-            for (int index = 0; index < entries.Length; index++)
-                results[index] ??= await DeleteEntryAsync(db, request, entries[index], room);
+            foreach ((int index, Deletion entry) in entries.Index().Where(static entry => entry.Item.Refusal is null))
+                results[index] = await DeleteEntryAsync(db, request, entry, room);
         }
     }
 
@@ -75,25 +80,25 @@ internal sealed class DeleteEndpoints(
         new(budget, request.Bucket, from entry in entries where entry is { Version: null, Refusal: null } select entry.Key);
 
     /// <summary>Deletes one entry. A rejected entry changes nothing, so it does not affect the others.</summary>
-    private async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry, MarkerRoom room)
+    private async Task<(Deletion, ObjectSummary?)> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry, MarkerRoom room)
     {
         try
         {
-            ObjectSummary? marker = await DeleteAsync(db, request, entry, room);
-            return Element(
-                "Deleted",
-                Field("Key", entry.Key), Field("VersionId", entry.Version),
-                Field("DeleteMarker", marker is null ? null : true), Field("DeleteMarkerVersionId", marker?.VersionName));
+            return (entry, await DeleteAsync(db, request, entry, room));
         }
         catch (S3Exception exception)
         {
-            return Describe(entry, exception);
+            return (entry with { Refusal = exception }, null);
         }
     }
 
-    private static XElement Describe(Deletion entry, S3Exception refusal) => Element(
-        "Error", Field("Key", entry.Key), Field("VersionId", entry.Version),
-        Field("Code", refusal.Code), Field("Message", refusal.Message));
+    private static XElement Describe(Deletion entry, ObjectSummary? marker) => entry.Refusal is { } refusal
+        ? Element(
+            "Error", Field("Key", entry.Key), Field("VersionId", entry.Version),
+            Field("Code", refusal.Code), Field("Message", refusal.Message))
+        : Element(
+            "Deleted", Field("Key", entry.Key), Field("VersionId", entry.Version),
+            Field("DeleteMarker", marker is null ? null : true), Field("DeleteMarkerVersionId", marker?.VersionName));
 
     /// <summary>Returns the delete marker that was created or removed, if any.</summary>
     private async Task<ObjectSummary?> DeleteAsync(SqlSession db, S3Request request, Deletion entry, MarkerRoom room)

@@ -63,6 +63,24 @@ public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNe
     }
 
     [Fact]
+    public async Task The_requests_of_one_trace_have_ids_of_their_own_which_their_spans_name()
+    {
+        Caller caller = new();
+        using HttpClient http = new();
+        http.DefaultRequestHeaders.Add("traceparent", caller.Headers["traceparent"]);
+        HashSet<string?> ids = [];
+        for (int count = 0; count < 2; count++)
+        {
+            using HttpResponseMessage response = await http.GetAsync(new Uri($"{network.S3.Variables["AWS_ENDPOINT_URL"]}/missing/key"));
+            Assert.True(ids.Add(response.Headers.GetValues("x-amz-request-id").Single()));
+        }
+
+        IEnumerable<TracedSpan> requests = network.Collector.Spans.Where(span => span.Parent == caller.Span);
+        await Until("both requests are traced", () => requests.Count() == 2);
+        Assert.Equal(ids.Order(), requests.Select(static span => span.Text("aws.request_id")).Order());
+    }
+
+    [Fact]
     public async Task No_span_has_an_objects_key_a_files_name_or_a_query()
     {
         const string Private = "salaries";
