@@ -105,6 +105,7 @@ public static class DashboardApp
         NetworkWatch watch = ActivatorUtilities.CreateInstance<NetworkWatch>(process, CreateProbe(process), historian, trends);
         watch.Board = process.GetService<HealthRegistry>();
         watch.Epochs = historian.Epochs = process.GetRequiredService<EpochArchive>();
+        watch.Needed = process.GetRequiredService<NeededBlobs>();
         watch.Consensus = process.GetService<ConsensusMonitor>();
         // Only a silo can query other processes.
         NetworkSurvey? survey = process.GetService<ISiloStatusOracle>() is null ? null : process.GetRequiredService<NetworkSurvey>();

@@ -253,7 +253,7 @@ public static class ActorExtensions
         services.TryAddSingleton(new HistoryFolder());
         services.AddSingleton<ProofBook>().AddSingleton<IncidentLog>().AddSingleton<EpochIndex>().AddSingleton<EpochArchive>();
         services.AddSingleton<CommitteeProbe>();
-        services.AddSingleton<NetworkSurvey>().AddSingleton<LayoutMonitor>();
+        services.AddSingleton<NeededBlobs>().AddSingleton<NetworkSurvey>().AddSingleton<LayoutMonitor>();
     }
 
     /// <summary>Registers the storage node clients, which every role needs.</summary>

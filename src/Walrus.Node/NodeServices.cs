@@ -4,6 +4,7 @@ using Walrus.Client.Reading;
 using Walrus.Grains;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
+using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
@@ -60,6 +61,7 @@ internal static class NodeServices
             Get<ReadingCommittees>(), Get<LedgerReplica>(), Get<ILogger<BlobRebuilder>>())
         {
             Budget = Get<RepairBudget>(),
+            Needed = Get<NeededBlobs>(),
             Columns = Get<ColumnRebuild>(),
             Transfer = Get<BundleTransfer>(),
         };

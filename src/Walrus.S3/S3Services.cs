@@ -44,7 +44,7 @@ internal static class S3Services
         services.AddSingleton<FallbackUnpacker>();
         services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
         services.AddSingleton<CatalogFence>().AddSingleton<SnapshotRetention>().AddSingleton<SnapshotRestore>();
-        services.AddSingleton<ErasedSnapshots>();
+        services.AddSingleton<ErasedSnapshots>().AddSingleton<UnneededBlobs>().AddJob<NeedReporter>();
         services.AddSingleton<ProgressTable>().AddSingleton<AccountEvents>().AddSingleton<BlobComparison>().AddSingleton<BackupHolds>();
         services.AddSingleton<SnapshotReader>().AddSingleton<BlobDeleter>().AddSingleton<S3Health>();
         services.AddTransient<Verifier>().AddTransient<ContentAudit>().AddTransient<SliverCensus>();

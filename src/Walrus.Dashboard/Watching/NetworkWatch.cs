@@ -64,6 +64,8 @@ public sealed partial class NetworkWatch(
 
     internal EpochArchive? Epochs { get; set; }
 
+    internal NeededBlobs Needed { get; set; } = new();
+
     internal bool HasS3 { get; set; }
 
     /// <summary>
@@ -208,10 +210,11 @@ public sealed partial class NetworkWatch(
     private async Task<LedgerFacts> FollowLedgerAsync()
     {
         long position = replica.Position;
-        if (_ledger is not null && position == _position)
+        EncodingType weakest = replica.Read(Needed.WeakestEncoding);
+        if (_ledger is not null && position == _position && weakest == _ledger.Weakest)
             return _ledger;
         uint? before = _ledger?.Status.Epoch.Value;
-        (_ledger, _position) = (replica.Read(LedgerFacts.Of), position);
+        (_ledger, _position) = (replica.Read(LedgerFacts.Of) with { Weakest = weakest }, position);
         _history = await historian.FollowAsync(_history, _ending.Token);
 
         // The events of an epoch's last block may reach the event log only after the first attempt.

@@ -18,7 +18,7 @@ namespace Walrus.Gateway.Administration;
 /// <summary>The admin API, which lets an operator list, drain and scrub the storage nodes from any machine. It requires a token.</summary>
 internal sealed class AdminEndpoints(
     INodeAdministration nodes, GatewayDrain gateway, CommitteeDirectory committees, ClockDriver clock, AdminToken token,
-    LedgerReplica replica, CommitteeProbe probe)
+    LedgerReplica replica, CommitteeProbe probe, NeededBlobs blobs)
 {
     private const string Refusal = "NODE_NOT_READY";
 
@@ -85,13 +85,13 @@ internal sealed class AdminEndpoints(
     /// <summary>Checks the other members' data. A node that is healing accepts uploads, but cannot serve older blobs yet.</summary>
     private async Task<string?> FindReadRiskAsync(string leaving, CancellationToken cancellationToken)
     {
-        EncodingType weakest = replica.Read(StoredEncodings.WeakestEncoding);
+        EncodingType weakest = replica.Read(blobs.WeakestEncoding);
         if (weakest == EncodingType.RS2)
             return null;
         CommitteeMember[] others = [.. committees.Current.Members.Where(member => member.Name != leaving)];
         ProbeResult[] results = await probe.QueryAsync(_ => others.Select(static member => member.NodeId), cancellationToken);
         int held = results.Sum(static result => result.Health is { IsRecovering: false } health ? CountReady(health) : 0);
-        int needed = replica.Read(static machine => machine.ShardsToRead());
+        int needed = replica.Read(blobs.ShardsToRead);
         return held >= needed
             ? null
             : $"only {held} other shards hold their data, and {weakest.ToName()} blobs need {needed}; "

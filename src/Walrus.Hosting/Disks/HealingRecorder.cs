@@ -78,7 +78,7 @@ internal sealed partial class HealingRecorder(
             ShardPlan plan = healer.Repair.Plan;
             int outgoing = plan.Lost.Union(plan.Old).Count(moving.Contains);
             disks.RecordNode(node.Name, new NodeCondition(store, plan.Owned.Count, outgoing, LacksSlivers(node, healer)));
-            disks.RecordWeakestEncoding(replica.Read(StoredEncodings.WeakestEncoding));
+            disks.RecordWeakestEncoding(replica.Read(StoredEncodings.WeakestEncoding), replica.Read(rebuilder.Needed.WeakestEncoding));
             rebuilder.DisksReplacedIn = disks.DateReplacement(healer.Repair.Cursor.Epoch);
         }
 

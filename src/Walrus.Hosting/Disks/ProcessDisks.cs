@@ -1,6 +1,7 @@
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Options;
+using Walrus.S3.Catalog;
 using Walrus.Storage;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
@@ -52,11 +53,13 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
 
     /// <summary>Finds and labels the disks, and assigns them to the given nodes in proportion to their shards.</summary>
     /// <exception cref="OptionException">The disks cannot be used, or using them would make blobs unreadable.</exception>
-    public void Assign(IReadOnlyDictionary<string, int> shards, int totalShards)
+    public async Task AssignAsync(IReadOnlyDictionary<string, int> shards, int totalShards)
     {
         _folderLock = new LocalDevice(IndexesFolder).Lock("lock");
         (_estimatedShards, _totalShards) = (shards, totalShards);
         _record = DiskRecord.Read(_data);
+        if (_record.NeededEncoding is not null && !await HasLatestNamesAsync())
+            _record.NeededEncoding = null;
         _disks = new DiskSearch(options, _record.Disks).Run();
         if (options.DisksWereReplaced)
         {
@@ -190,10 +193,13 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
-    public void RecordWeakestEncoding(EncodingType type)
+    public void RecordWeakestEncoding(EncodingType stored, EncodingType needed)
     {
         lock (_lock)
-            (_record.HasCompactBlobs, _record.HasBalancedBlobs) = (type == EncodingType.Compact, type == EncodingType.Balanced);
+        {
+            (_record.HasCompactBlobs, _record.HasBalancedBlobs) = (stored == EncodingType.Compact, stored == EncodingType.Balanced);
+            _record.NeededEncoding = needed == stored ? null : needed;
+        }
     }
 
     public void Save()
@@ -270,6 +276,18 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     }
 
     private static string LabelOf(Disk disk) => $"{disk.Known.Id}\n";
+
+    /// <summary>
+    /// Returns whether S3 still has the names of the last run, in its database or recovered from the disks. Older names may need blobs that
+    /// the last run did not. A database that is behind the recovery copies passes the start only with <c>--ledger-was-restored</c>.
+    /// </summary>
+    private async Task<bool> HasLatestNamesAsync()
+    {
+        string folder = new DataFolder(_data).S3;
+        return await CatalogVersion.FindStateAsync(folder) is { } state
+            ? !state.IsRestored && !options.LedgerWasRestored
+            : new RecoveredNames(folder).Exists;
+    }
 
     /// <summary>
     /// Keeps a blank replacement disk out of service at startup, because the old disk may still be needed. <see cref="DiskSwaps"/> accepts

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Options;
@@ -77,8 +78,12 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
     /// <summary>Whether the network had balanced blobs, and no compact ones.</summary>
     public bool HasBalancedBlobs { get; set; }
 
+    /// <summary>The weakest encoding of the needed blobs, if all blobs in a weaker one only waited for S3 to delete them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public EncodingType? NeededEncoding { get; set; }
+
     public EncodingType GetWeakestEncoding() =>
-        HasCompactBlobs ? EncodingType.Compact : HasBalancedBlobs ? EncodingType.Balanced : EncodingType.RS2;
+        NeededEncoding ?? (HasCompactBlobs ? EncodingType.Compact : HasBalancedBlobs ? EncodingType.Balanced : EncodingType.RS2);
 
     public static string FileIn(string data) => new DataFolder(data).Disks;
 

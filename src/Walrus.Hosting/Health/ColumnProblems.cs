@@ -14,7 +14,7 @@ namespace Walrus.Hosting.Health;
 /// </summary>
 internal sealed class ColumnProblems(
     HealthRegistry registry, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own, ProcessReporter self,
-    NetworkSurvey survey, FallbackForecast forecast)
+    NetworkSurvey survey, FallbackForecast forecast, NeededBlobs needed)
 {
     // Two probes in a row must agree, so that a restart or a single damaged blob does not count.
     private static readonly Problem AtRisk = new("compact_at_risk") { Grace = TimeSpan.FromSeconds(16) };
@@ -22,7 +22,7 @@ internal sealed class ColumnProblems(
     /// <summary>Updates the health report and the forecast from the probes of the members in other processes.</summary>
     public async Task EvaluateAsync(ProbeResult[] others)
     {
-        EncodingType weakest = replica.Read(StoredEncodings.WeakestEncoding);
+        EncodingType weakest = replica.Read(needed.WeakestEncoding);
         CommitteeSnapshot committee = committees.Current;
         MemberState[] members = weakest.HasColumns() ? [.. committee.Members.Select(member => Describe(member, others))] : [];
         int accepting = committee.Parameters.Shards - members.Sum(static member => member.AcceptsUploads ? 0 : member.Shards);

@@ -93,7 +93,7 @@ internal sealed class UnreadableProblem : IJob
     {
         int total = _replica.Read(static machine => machine.Genesis.Shards);
         int doubtful = _nodes.All.Sum(node => _healers.For(node).Repair.Cursor is { OwedUntil: > 0 } cursor ? cursor.Lacking.Count : 0);
-        return total - doubtful >= _replica.Read(static machine => machine.ShardsToRead())
+        return total - doubtful >= _replica.Read(_rebuilder.Needed.ShardsToRead)
             ? null
             : $"Some blobs may be unreadable: {doubtful} of {total} shards have lost slivers, and are still being checked. "
                 + "Check that the right disks are mounted.";

@@ -86,7 +86,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     public async Task<List<HostedNode>> OpenAsync(IReadOnlyList<PlannedNode> planned, CancellationToken cancellationToken)
     {
         if (planned.Count > 0 && options.Slivers == StorageKind.Local)
-            AssignDisks(planned);
+            await AssignDisksAsync(planned);
         Task<HostedNode>[] openings = [.. planned.Select(node => OpenAsync(node, cancellationToken))];
         // Wait for all stores even after a failure, so that none finishes opening later and is never closed.
         await Task.WhenAll((Task[])openings).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -122,7 +122,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     /// Assigns disks to nodes according to their stakes in the genesis. Using the current stakes instead would move data between disks
     /// whenever a stake changes.
     /// </summary>
-    private void AssignDisks(IReadOnlyList<PlannedNode> planned)
+    private async Task AssignDisksAsync(IReadOnlyList<PlannedNode> planned)
     {
         if (options.Disks is null)
         {
@@ -132,7 +132,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
 
         int[] shards = Apportionment.ApportionWithoutCap([.. genesis.Nodes.Select(static node => Math.Max(1, node.Stake))], genesis.Shards);
         Disks = new ProcessDisks(options);
-        Disks.Assign(
+        await Disks.AssignAsync(
             planned.ToDictionary(static node => node.Name, node => Math.Max(1, shards.ElementAtOrDefault(node.Index))), genesis.Shards);
     }
 

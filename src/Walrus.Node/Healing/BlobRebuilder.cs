@@ -14,6 +14,7 @@ using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
 using Walrus.Grains.Epochs;
+using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes.Shards;
 using Walrus.Node.Healing;
@@ -47,6 +48,8 @@ public sealed partial class BlobRebuilder(
         get => field ?? throw new NotSupportedException("Only the rebuilder that the host registers can rebuild columns.");
         init;
     }
+
+    internal NeededBlobs Needed { get; init; } = new();
 
     internal UnreadableBlobs Unreadable { get; } = new();
 
@@ -89,7 +92,10 @@ public sealed partial class BlobRebuilder(
         }
         catch (BlobUnavailableException exception)
         {
-            Unreadable.Add(node, exception, HasColumns(blob));
+            if (await Needed.IncludeAsync(blob, cancellation))
+                Unreadable.Add(node, exception, HasColumns(blob));
+            else
+                Unreadable.Remove(blob);
 
             // A local sliver counts as missing after a read error, but the error may have been temporary. Read such slivers again now, so
             // that the next rebuild can use them.
@@ -174,6 +180,14 @@ public sealed partial class BlobRebuilder(
         int responding = committee.Members.Where(member => !silent.Contains(member.Url)).Sum(static member => member.Weight);
         return responding >= committee.Parameters.PrimarySymbols && !HeldRead.Explains(unavailable);
     }
+
+    /// <summary>
+    /// Returns whether a node may stop trying to rebuild a blob, because it is lost and nothing needs it. A blob that can be read is always
+    /// rebuilt, because a storage challenge may ask for it.
+    /// </summary>
+    internal async Task<bool> MayGiveUpAsync(LocalNode node, BlobUnavailableException failure, Epoch restored) =>
+        (AreColumnsLost(failure.BlobId, failure) || ShowsLoss(failure, restored, node))
+        && !await Needed.IncludeAsync(failure.BlobId, CancellationToken.None);
 
     private bool HasColumns(BlobId blob) => replica.Read(machine => machine.HasColumns(blob));
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Reading;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -246,7 +247,7 @@ public sealed partial class NodeHealer(
         }
     }
 
-    /// <summary>Returns true if the blob is healed or the node no longer has to hold it.</summary>
+    /// <summary>Returns true if the blob is healed, or if nobody misses it.</summary>
     private async Task<bool> TryHealAsync(BlobId blob)
     {
         if (node.Stopped)
@@ -292,23 +293,37 @@ public sealed partial class NodeHealer(
 
     private async Task HealAsync(BlobId blob)
     {
-        bool isSynced = false;
         try
         {
             if (IsCertified(blob))
                 await rebuilder.RebuildAsync(node, blob);
-            isSynced = true;
         }
-        finally
+        catch (Exception exception)
         {
-            // The shard table lists the blobs that each shard is missing. Recheck a shard only if the table and the store disagree about
-            // this blob. What a failed attempt has stored is not synced, so it completes no shard.
-            ShardIndex[] listed = node.Shards.Lacking(blob);
-            ShardIndex[] lacking = IsCertified(blob) ? node.Store.ListIncompleteShards(replica, blob, committees.ShardsOf(node.Name)) : [];
-            IEnumerable<ShardIndex> completed = isSynced ? listed.Except(lacking) : [];
-            foreach (ShardIndex shard in completed.Concat(lacking.Except(listed)))
-                Recheck(shard, blob);
+            if (exception is BlobUnavailableException loss && await rebuilder.MayGiveUpAsync(node, loss, Repair.Restored))
+            {
+                Array.ForEach(node.Shards.Lacking(blob), shard => node.Shards.Open(shard).RemoveMissing(blob));
+                return;
+            }
+
+            UpdateShardTable(blob, isSynced: false);
+            throw;
         }
+
+        UpdateShardTable(blob, isSynced: true);
+    }
+
+    /// <summary>
+    /// Rechecks the shards for which the table and the store disagree about a blob. What a failed attempt has stored is not synced, so it
+    /// completes no shard.
+    /// </summary>
+    private void UpdateShardTable(BlobId blob, bool isSynced)
+    {
+        ShardIndex[] listed = node.Shards.Lacking(blob);
+        ShardIndex[] lacking = IsCertified(blob) ? node.Store.ListIncompleteShards(replica, blob, committees.ShardsOf(node.Name)) : [];
+        IEnumerable<ShardIndex> completed = isSynced ? listed.Except(lacking) : [];
+        foreach (ShardIndex shard in completed.Concat(lacking.Except(listed)))
+            Recheck(shard, blob);
     }
 
     private bool Lacks(ShardIndex shard, BlobId blob) => committees.Current.HolderOf(shard).Name == node.Name

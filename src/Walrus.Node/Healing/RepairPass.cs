@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Reading;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -131,7 +132,8 @@ internal sealed partial class RepairPass(
             if (node.Store.HoldsAll(replica, blob, repair.Cursor.Shards) || !IsCertified(blob))
                 return outcome with { WasComplete = true };
             outcome = outcome with { Lacking = node.Store.ListIncompleteShards(replica, blob, repair.Cursor.Shards) };
-            IReadOnlyList<ShardIndex> rebuilt = await Task.Run(() => rebuilder.CompleteAsync(node, blob, CancellationToken.None));
+            if (await CompleteAsync(blob) is not { } rebuilt)
+                return new BlobOutcome(certified.Position);
             if (node.Store.HoldsAll(replica, blob, repair.Cursor.Shards) || !IsCertified(blob))
                 return outcome with { Lacking = rebuilt };
             return outcome with { Failure = new IOException($"Blob {blob} is still incomplete after its repair.") };
@@ -148,6 +150,21 @@ internal sealed partial class RepairPass(
                 IsLost = rebuilder.AreColumnsLost(blob, exception) || rebuilder.ShowsLoss(exception, repair.Restored, node),
                 RetryScope = EncodingOf(blob).HasColumns() ? RepairRange.ScopeOf(EncodingOf(blob)) : RepairScope.All,
             };
+        }
+    }
+
+    /// <summary>Returns the rebuilt shards, or null if the blob is lost and nothing needs it.</summary>
+    private async Task<IReadOnlyList<ShardIndex>?> CompleteAsync(BlobId blob)
+    {
+        try
+        {
+            return await Task.Run(() => rebuilder.CompleteAsync(node, blob, CancellationToken.None));
+        }
+        catch (BlobUnavailableException exception)
+        {
+            if (await rebuilder.MayGiveUpAsync(node, exception, repair.Restored))
+                return null;
+            throw;
         }
     }
 

@@ -1,5 +1,7 @@
 using System.Data;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.S3.Model;
 
 namespace Walrus.S3.Catalog;
 
@@ -9,8 +11,12 @@ namespace Walrus.S3.Catalog;
 /// <param name="Keeper">Another blob object that has the same blob id and is still in use, or null.</param>
 internal sealed record BlobUses(long Id, ObjectId Object, bool HasFiles, bool IsHeld, bool IsNeededByBlobId, ObjectId? Keeper);
 
+/// <summary>A blob without live bytes. <c>WasMoved</c> says whether some of its files live on in other blobs.</summary>
+internal sealed record EmptiedBlob(long Id, BlobId Blob, bool WasMoved);
+
 /// <summary>
-/// The queries of <c>BlobDeleter</c>. They find unused blobs, report what still depends on them, and mark them as being deleted.
+/// The queries of <c>BlobDeleter</c> and <c>UnneededBlobs</c>. They find unused blobs, report what still depends on them, and mark them as
+/// being deleted.
 /// </summary>
 internal static class DeletableBlobs
 {
@@ -37,6 +43,12 @@ internal static class DeletableBlobs
     // Matches a lost blob whose files have been stored again since the last snapshot.
     private const string IsJustRescued = $"t.state = {Gone} AND t.purge_at IS NOT NULL AND t.id IN (SELECT row_id FROM change)";
 
+    // Selects those of the blobs in "dead" that the last snapshot does not refer to, or that are already being deleted.
+    private const string SelectOutsideSnapshot = $"""
+        SELECT id FROM dead EXCEPT SELECT row_id FROM change WHERE EXISTS (SELECT 1 FROM dead)
+        UNION SELECT id FROM dead WHERE state = {Deleting} OR id > (SELECT snapshot_last_id FROM state WHERE snapshot_token IS NULL)
+        """;
+
     /// <summary>Returns whether any unused blob can be deleted without a grace period. A new snapshot may be needed first.</summary>
     public static async Task<bool> HasReleasedBlobAsync(this SqlSession db) =>
         await db.NumberAsync($"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 LIMIT 1") != 0;
@@ -55,6 +67,20 @@ internal static class DeletableBlobs
     /// <summary>Finds blobs whose files have all been deleted by users. The last snapshot may still refer to those files.</summary>
     public static Task<List<long>> FindBlobsOfDeletedFilesAsync(this SqlSession db, int limit) => db.QueryAsync(
         $"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 AND moved = 0 LIMIT $1", static row => row.GetInt64(0), limit);
+
+    /// <summary>Lists the blobs of an encoding that are released, and that the ledger may still have.</summary>
+    public static Task<List<EmptiedBlob>> ListEmptiedBlobsAsync(this SqlSession db, BucketEncoding encoding, int limit) => db.QueryAsync(
+        $"SELECT id, blob_id, moved FROM blob WHERE {BlobTable.IsDead} AND released = 1 AND compact = $1 ORDER BY touched LIMIT $2",
+        static row => new EmptiedBlob(row.GetInt64("id"), BcsFormat.FromBytes<BlobId>((byte[])row["blob_id"]), row.GetFlag(2)),
+        (int)encoding, limit);
+
+    /// <summary>Selects those of the given blobs that are released, and that the last snapshot does not refer to.</summary>
+    public static Task<List<long>> SelectReleasedAsync(this SqlSession db, long[] blobs) => db.QueryAsync(
+        $"""
+        WITH dead AS (SELECT id, state FROM blob WHERE id {db.InList} AND live = 0 AND released = 1)
+        {SelectOutsideSnapshot}
+        """,
+        static row => row.GetInt64(0), blobs);
 
     public static Task<List<BlobUses>> FindUsesAsync(this SqlSession db, List<long> blobs) => db.QueryAsync(
         $"""
@@ -99,8 +125,7 @@ internal static class DeletableBlobs
     private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
         $"""
         WITH dead AS (SELECT id, state FROM blob WHERE {BlobTable.IsDead} AND {filter} ORDER BY touched LIMIT 2000)
-        SELECT id FROM dead EXCEPT SELECT row_id FROM change WHERE EXISTS (SELECT 1 FROM dead)
-        UNION SELECT id FROM dead WHERE state = {Deleting} OR id > (SELECT snapshot_last_id FROM state WHERE snapshot_token IS NULL)
+        {SelectOutsideSnapshot}
         LIMIT $1
         """,
         static row => row.GetInt64(0), values);

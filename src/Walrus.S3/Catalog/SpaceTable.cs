@@ -40,6 +40,11 @@ internal static class SpaceTable
             row.GetInt64("bucket"), (BucketEncoding)row.GetInt64("compact"), (BlobKind)row.GetInt64("kind"), row.GetInt64("blobs"),
             row.GetInt64("live"), row.GetInt64("units")));
 
+    /// <summary>Returns whether an encoding has blobs, all of which are released.</summary>
+    public static async Task<bool> HasOnlyReleasedBlobsAsync(this SqlSession db, BucketEncoding encoding) =>
+        (BlobKind)await db.NumberAsync("SELECT min(kind) FROM space_usage WHERE compact = $1 AND blobs > 0", (int)encoding)
+            is BlobKind.Released;
+
     private static string Counts(string row) => $"{row}.state = 0 AND ({row}.live > 0 OR {row}.released = 1)";
 
     private static string KeyOf(string row) => $"""

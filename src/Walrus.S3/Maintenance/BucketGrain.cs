@@ -34,7 +34,8 @@ internal sealed class BucketGrain(
     FilePacker packer, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
     CatalogFence fence, ErasedSnapshots erased, BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics,
     LedgerReplica replica, NetworkClock clock, SharingCheck sharing, BucketConverter converter, BlobMerger merger, BlobDeleter deleter,
-    Traffic traffic, BlobRewriter rewriter, StoreBudget budget, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    Traffic traffic, BlobRewriter rewriter, StoreBudget budget, UnneededBlobs unneeded, IHostApplicationLifetime lifetime)
+    : Grain, IBucketGrain
 {
     // Retries are delayed because an upload that fails to reach a quorum still pays for its registration. The delay doubles up to three
     // times.
@@ -61,7 +62,7 @@ internal sealed class BucketGrain(
             int packed = await RunAsync("pack", () => packer.PackBeforeSnapshotAsync(stopping), RetryPause);
             done += packed;
             if (packed == 0 || !budget.HasManyWaitingFiles)
-                done += await RunAsync("snapshot", async () => await snapshots.TakeIfDueAsync(stopping) ? 1 : 0, RetryPause);
+                done += await RunAsync("snapshot", async () => await TakeSnapshotIfDueAsync(stopping) ? 1 : 0, RetryPause);
             done += await RunAsync("check", () => erased.CheckIfDueAsync(stopping), RetryPause);
             return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
         }
@@ -85,6 +86,9 @@ internal sealed class BucketGrain(
             relief.HandOver();
         return Task.CompletedTask;
     }
+
+    private async Task<bool> TakeSnapshotIfDueAsync(CancellationToken stopping) =>
+        await snapshots.TakeIfDueAsync(stopping) || (await unneeded.AwaitSnapshotAsync() && await snapshots.TakeIfChangedAsync(stopping));
 
     /// <summary>Runs a task and catches its failure, so that it does not block the other tasks.</summary>
     private async Task<int> RunAsync(string task, Func<Task<int>> run, TimeSpan retryPause)

@@ -10,7 +10,7 @@ namespace Walrus.Grains.Health;
 /// </summary>
 /// <param name="Members">The nodes that have shards.</param>
 /// <param name="Shards">The number of shards in the network.</param>
-/// <param name="Weakest">The encoding in use that needs the most shards for a read.</param>
+/// <param name="Weakest">Of the encodings of the <see cref="NeededBlobs"/>, the one that takes the most shards to read.</param>
 /// <param name="Layout">The disks of the nodes.</param>
 internal sealed record Margin(MemberState[] Members, int Shards, EncodingType Weakest, DiskLayout Layout)
 {

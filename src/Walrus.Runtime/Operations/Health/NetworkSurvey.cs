@@ -27,7 +27,7 @@ internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin)
 /// </summary>
 internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
-    IGrainFactory grains, NetworkClock clock, ConsensusMonitor consensus, SpaceMeter meter, ProofBook proofs,
+    IGrainFactory grains, NetworkClock clock, ConsensusMonitor consensus, SpaceMeter meter, ProofBook proofs, NeededBlobs needed,
     ILogger<NetworkSurvey> logger)
 {
     /// <summary>
@@ -118,11 +118,11 @@ internal sealed class NetworkSurvey(
         return proofs.Find(machine, node.Name) is { } proof ? node with { FailedProof = proof with { IsRepaired = isRepaired } } : node;
     }
 
-    private static Margin MeasureMargin(LedgerMachine machine, MemberState[] members, ProcessStatusBody[] processes)
+    private Margin MeasureMargin(LedgerMachine machine, MemberState[] members, ProcessStatusBody[] processes)
     {
         bool hasLosses = processes.SelectMany(static process => process.Problems).Any(static found => found.Name == BlobsUnreadable.Name);
         IEnumerable<BlobId> examples = from process in processes from blob in process.UnreadableBlobs ?? [] select BlobId.Parse(blob);
-        return new Margin(members, machine.Genesis.Shards, machine.WeakestEncoding(), DiskLayout.Of(processes))
+        return new Margin(members, machine.Genesis.Shards, needed.WeakestEncoding(machine), DiskLayout.Of(processes))
         {
             Unreadable = !hasLosses ? UnreadableKind.None : examples.All(machine.HasColumns) ? UnreadableKind.Columns : UnreadableKind.Any,
         };

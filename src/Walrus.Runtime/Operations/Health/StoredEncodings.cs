@@ -14,9 +14,6 @@ internal static class StoredEncodings
     public static EncodingType WeakestEncoding(this LedgerMachine machine) =>
         EncodingSizes.WeakestFirst.FirstOrDefault(type => machine.CertifiedTotals(type).Blobs > 0, EncodingType.RS2);
 
-    /// <summary>Returns the number of shards that are needed to read the weakest stored blob.</summary>
-    public static int ShardsToRead(this LedgerMachine machine) => ShardsToRead(machine.Genesis.Shards, machine.WeakestEncoding());
-
     public static int ShardsToRead(int shards, EncodingType type) => new RedStuffParameters(shards).ShardsToRead(type);
 
     public static EncodingsBody DescribeEncodings(this LedgerMachine machine)
