@@ -74,6 +74,9 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
             throw new OptionException($"There is no folder {folder}. Start the server once without --print-unit, which creates it.");
 
         string[] mounts = [.. Server.Settings.Disks.Select(FindMountPoint).Distinct()];
+
+        // systemd finds the mounts by the path's text, so it must also be told where a link leads.
+        string[] data = [Server.Folder.Root, Mount.ResolveLinks(Server.Folder.Root)];
         IEnumerable<string> arguments = program.Skip(1).Concat(ListArguments()).Select(static word => word.Replace("$", "$$"));
         bool isOfSystem = Server.Folder.Root == ServedFolder.SystemRoot;
         string? runtime = Environment.GetEnvironmentVariable("DOTNET_ROOT");
@@ -85,7 +88,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
             "Wants=network-online.target",
             "# The server waits for its disks, but also starts if one is missing.",
             $"After=network-online.target {string.Join(' ', mounts.Select(NameMountUnit))}",
-            $"RequiresMountsFor={Quote(Server.Folder.Root)}",
+            $"RequiresMountsFor={string.Join(' ', data.Distinct().Select(Quote))}",
             "",
             "[Service]",
             "Type=notify",
@@ -147,8 +150,9 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
             _ => $@"\x{code:x2}",
         })) + ".mount";
 
-    /// <summary>Returns the mount point of a disk's folder. For a folder on the root file system, returns the folder itself.</summary>
-    private string FindMountPoint(string disk) => options.Hardware.FindMount(disk).Point is not "/" and var point ? point : disk;
+    /// <summary>Returns the mount point of a disk's folder. For a folder on the root file system, returns where it leads.</summary>
+    private string FindMountPoint(string disk) =>
+        options.Hardware.FindMount(disk).Point is not "/" and var point ? point : Mount.ResolveLinks(disk);
 
     private List<string> ListArguments()
     {

@@ -34,6 +34,18 @@ public sealed class ServiceUnitTests : IDisposable
         Assert.Subset(lines.ToHashSet(), new HashSet<string> { "ProtectSystem=full", "ExecReload=kill -HUP $MAINPID" });
     }
 
+    [Fact]
+    public void The_unit_waits_for_the_mount_that_a_linked_data_folder_leads_to()
+    {
+        ServeRequest request = _site.Request(_site.Disks("a"));
+        Assert.Contains($"RequiresMountsFor={_site.Folder.Root}", Format(request));
+
+        string target = Directory.CreateDirectory(_site.Root.Of("ssd/walrus data")).FullName;
+        Directory.CreateSymbolicLink(_site.Folder.Root, "ssd/walrus data");
+
+        Assert.Contains($"RequiresMountsFor={_site.Folder.Root} \"{target}\"", Format(request));
+    }
+
     [Theory]
     [InlineData("dashboard-token", "hunter2hunter2hunter2", "Walrus__DashboardToken")]
     [InlineData("take-over", "true", "Walrus__TakeOver")]
