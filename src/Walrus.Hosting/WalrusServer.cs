@@ -241,6 +241,7 @@ public static class WalrusServer
         if (options.Served is { Settings.FoundedBy: null })
             builder.Services.AddSingleton<IOutlookSource>(new OlderDefaults(options));
         builder.AddWalrus(process.Parts);
+        ConversionOffer.AddIfDefaultIsBalanced(builder.Services, options);
     }
 
     private static ListenerTls? AddTls(IServiceCollection services, ServerOptions options)
