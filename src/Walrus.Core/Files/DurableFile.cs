@@ -74,6 +74,7 @@ public static partial class DurableFile
         path = Path.GetFullPath(path);
         if (Directory.Exists(path))
             return;
+        FolderInUse.RequireUnused(path);
         string? parent = Path.GetDirectoryName(path);
         if (parent is not null)
             CreateFolder(parent);

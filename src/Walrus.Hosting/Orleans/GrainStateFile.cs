@@ -22,7 +22,7 @@ internal sealed class GrainStateFile(string path)
     {
         try
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            DurableFile.CreateFolder(Path.GetDirectoryName(path)!);
             Prepare(warn);
             return true;
         }

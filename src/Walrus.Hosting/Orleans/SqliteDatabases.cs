@@ -1,5 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Configuration;
+using Walrus.Core.Files;
 using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting;
@@ -39,7 +40,7 @@ internal static class SqliteDatabases
         string file = FileOf(section, connectionString);
         try
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(file))!);
+            DurableFile.CreateFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
             OrleansSqliteSchema.Apply(connectionString);
             AddMembership(connectionString);
         }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Founding;
 using Walrus.Core.Buffers;
+using Walrus.Core.Files;
 using Walrus.Core.Signatures;
 using Walrus.Grains.Nodes;
 using Walrus.Hosting.Disks;
@@ -62,7 +63,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             return EndlessCapacity;
         if (options.Slivers == StorageKind.Memory)
             return Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, MemoryPlan.Current.TotalBytes) / 2;
-        Directory.CreateDirectory(options.DataFolder!);
+        DurableFile.CreateFolder(options.DataFolder!);
         return new DriveInfo(options.DataFolder!).AvailableFreeSpace / 10 * 9;
     }
 

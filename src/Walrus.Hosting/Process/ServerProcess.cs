@@ -1,6 +1,7 @@
 using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
+using Walrus.Core.Files;
 using Walrus.Core.Messages;
 using Walrus.Grains;
 using Walrus.Grains.Consensus;
@@ -41,6 +42,7 @@ public sealed class ServerProcess : IAsyncDisposable
     private readonly SocketTransport _transport = new();
     private readonly SocketNodeConnector _votes = new();
     private readonly List<IAsyncDisposable> _inUseMarks = [];
+    private readonly FolderInUse? _dataFolder;
     private ProcessNodes? _nodes;
     private StateFolder? _state;
     private string? _stateObstacle;
@@ -51,6 +53,7 @@ public sealed class ServerProcess : IAsyncDisposable
         (_options, _keys, _journal, _given) = (options, keys, journal, given);
         _follower = options.Ledger is null ? null : new FollowerStart(options);
         _checkpoints = LedgerData is { } data ? new LocalCheckpointStore(data.Checkpoints) : new MemoryCheckpointStore();
+        _dataFolder = options.DataFolder is { } folder ? new FolderInUse(folder) : null;
     }
 
     /// <summary>The parts that the host is built from.</summary>
@@ -120,6 +123,7 @@ public sealed class ServerProcess : IAsyncDisposable
         _follower?.Dispose();
         _transport.Dispose();
         _votes.Dispose();
+        _dataFolder?.Dispose();
         if (Parts?.S3 is { IsTemporary: true, Setup.Folder: string names } && Directory.Exists(names))
             Directory.Delete(names, recursive: true);
     }

@@ -1,3 +1,4 @@
+using Walrus.Core.Files;
 using Walrus.Grains.Ledger;
 using Walrus.Ledger.Stores;
 using Walrus.Storage;
@@ -173,7 +174,7 @@ internal sealed class StateFolder : IStateFolder, IDisposable
                 _device.SyncNames();
             }
 
-            Directory.CreateDirectory(StorePath);
+            DurableFile.CreateFolder(StorePath);
             _device.Create(Marker).Dispose();
             _device.SyncNames();
         }

@@ -61,7 +61,7 @@ internal sealed class IndexFolder(KeeperDependencies parts)
 
     public void SaveCursor(ChainBlock block)
     {
-        Directory.CreateDirectory(_root);
+        DurableFile.CreateFolder(_root);
         string text = FormattableString.Invariant($"{block.Number} {Hex.Of(block.Hash)} {block.Time}");
         DurableFile.Replace(CursorFile, file => file.Write(Encoding.UTF8.GetBytes(text)));
     }
@@ -69,7 +69,7 @@ internal sealed class IndexFolder(KeeperDependencies parts)
     /// <summary>Deletes the state that was read from the chain. Uploads are kept, because their orders may reappear.</summary>
     public void ForgetEvents()
     {
-        Directory.CreateDirectory(_root);
+        DurableFile.CreateFolder(_root);
         File.Delete(CursorFile);
         Delete(Path.Combine(_root, Endowments));
         foreach (Bytes32 id in List(Orders))

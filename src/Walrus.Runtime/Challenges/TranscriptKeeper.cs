@@ -159,7 +159,7 @@ internal sealed class TranscriptFiles(string folder)
     public void Write(ChallengeTranscript transcript)
     {
         ArgumentNullException.ThrowIfNull(transcript);
-        Directory.CreateDirectory(folder);
+        DurableFile.CreateFolder(folder);
         DurableFile.Replace(PathOf(new Epoch(transcript.Epoch)), transcript.Write);
         foreach (string old in Directory.GetFiles(folder, Prefix + "*").Where(path => EpochOf(path) + Kept <= transcript.Epoch))
             File.Delete(old);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Walrus.Core.Buffers;
+using Walrus.Core.Files;
 using Walrus.Ledger.Stores;
 using Walrus.Storage.Slivers.Index;
 
@@ -231,7 +232,7 @@ internal sealed unsafe class RocksStateStore : IStateStore, IDisposable
     {
         try
         {
-            Directory.CreateDirectory(_folder);
+            DurableFile.CreateFolder(_folder);
             IndexManifest.Verify(_folder);
         }
         catch (Exception ex) when (ex is IndexFailedException or IOException or UnauthorizedAccessException)

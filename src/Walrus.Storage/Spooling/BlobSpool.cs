@@ -1,6 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using Walrus.Core.Buffers;
 using Walrus.Core.Encoding;
+using Walrus.Core.Files;
 
 namespace Walrus.Storage.Spooling;
 
@@ -135,7 +136,7 @@ public sealed class BlobSpool : IBlobSource, IAsyncDisposable
 
     private async ValueTask SpillAsync(CancellationToken cancellationToken)
     {
-        Directory.CreateDirectory(_space.Folder);
+        DurableFile.CreateFolder(_space.Folder);
         string path = Path.Combine(_space.Folder, Path.GetRandomFileName());
         // The file is deleted when its handle closes. The next start cleans up any files that a crash leaves behind.
         _file = File.OpenHandle(

@@ -1,5 +1,6 @@
 using Walrus.Client.Buffers;
 using Walrus.Client.Reading;
+using Walrus.Core.Files;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.Storage.Spooling;
@@ -55,5 +56,9 @@ internal sealed class SnapshotReader(SnapshotIndex index, ContentReader reader, 
         }
     }
 
-    public FileStream CreateTemporaryFile() => TemporaryFile.Create(Directory.CreateDirectory(space.Folder).FullName, bufferSize: 4096);
+    public FileStream CreateTemporaryFile()
+    {
+        DurableFile.CreateFolder(space.Folder);
+        return TemporaryFile.Create(space.Folder, bufferSize: 4096);
+    }
 }

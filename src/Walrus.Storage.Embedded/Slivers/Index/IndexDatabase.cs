@@ -1,4 +1,5 @@
 using Walrus.Core.Buffers;
+using Walrus.Core.Files;
 
 namespace Walrus.Storage.Slivers.Index;
 
@@ -78,7 +79,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
     {
         try
         {
-            Directory.CreateDirectory(folder);
+            DurableFile.CreateFolder(folder);
             IndexManifest.Verify(folder);
         }
         catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)

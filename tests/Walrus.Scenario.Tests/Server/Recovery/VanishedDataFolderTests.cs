@@ -35,6 +35,7 @@ public sealed class VanishedDataFolderTests : IAsyncDisposable
         await _site.StopAsync();
 
         Assert.Contains(_site.Log, static line => line.Contains("was deleted or moved", StringComparison.Ordinal));
+        Assert.Equal(folder != "", Directory.Exists(_site.Data));
         Assert.False(File.Exists(Path.Combine(_site.Data, "s3", "names.db")) && folder != "ledger");
         await _site.RecoverAsync("--replace");
     }
@@ -69,5 +70,6 @@ public sealed class VanishedDataFolderTests : IAsyncDisposable
 
         Assert.Equal(1, await server.WaitForExitAsync());
         Assert.Contains("was deleted or moved", server.Errors.Last(), StringComparison.Ordinal);
+        Assert.False(Directory.Exists(_site.Data));
     }
 }
