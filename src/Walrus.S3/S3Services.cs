@@ -36,7 +36,7 @@ internal static class S3Services
         services.AddSingleton<BlobAccount>().AddSingleton<SpareSpace>().AddSingleton<BlobNetwork>().AddSingleton<StoreBudget>();
         services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>().AddSingleton<Relay>();
         services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>().AddSingleton<BlobSizes>().AddSingleton<ColumnStores>();
-        services.AddSingleton<Traffic>().AddSingleton<DiskRoom>();
+        services.AddSingleton<Traffic>().AddSingleton<DiskRoom>().AddSingleton<WorkingDisks>();
 
         services.AddSingleton<MovePause>().AddSingleton<MoveWriter>().AddSingleton<BlobWriter, UploadWriter>();
         services.AddSingleton<ExtentMover>().AddSingleton<BucketConverter>().AddSingleton<SharingCheck>().AddSingleton<BlobMerger>();

@@ -136,6 +136,12 @@ public sealed class BlobUploader(
         PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellation) =>
         UploadAsync(blob, committee, persistence, limit, _options, cancellation);
 
+    /// <summary>Uploads a blob, and waits for every node that responds.</summary>
+    /// <exception cref="InsufficientConfirmationsException">A quorum became impossible, or did not confirm in time.</exception>
+    internal Task<UploadResult> UploadToEveryNodeAsync(
+        PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellationToken) =>
+        UploadAsync(blob, committee, persistence, limit, _options with { AwaitsEveryNode = true }, cancellationToken);
+
     /// <summary>Uploads a column blob without waiting for a node that is stopped or has stalled, and records such nodes.</summary>
     /// <exception cref="InsufficientConfirmationsException">Too few nodes confirmed the blob.</exception>
     internal async Task<UploadResult> UploadOrFailFastAsync(
@@ -198,11 +204,10 @@ public sealed class BlobUploader(
         long start = time.GetTimestamp();
         UploadJob job = new(metadata, persistence, committee.Epoch, settings, time);
 
-        // A node that stalls delays only the first balanced blob. It is awaited again once it has confirmed one in time.
-        bool isBalanced = metadata.EncodingType == EncodingType.Balanced;
+        // A node that stalls delays only the first blob. It is awaited again once it has confirmed one.
         UploadQuorum quorum = new(committee, job, verifier)
         {
-            IsAwaited = member => isBalanced && !clients.For(committee.Members[member]).Uploads.HasOutage,
+            IsAwaited = member => job.AwaitsEveryNode && !clients.For(committee.Members[member]).Uploads.HasOutage,
         };
         // The nodes probably still hold a recently uploaded blob, so query them before sending slivers.
         SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null ? blob.Slivers : null;
@@ -217,7 +222,7 @@ public sealed class BlobUploader(
             TimeSpan quorumTime = time.GetElapsedTime(start);
             _quorumTime?.Record(quorumTime.TotalSeconds);
             blob.Slivers?.Lease.EndWorkAfter(quorumTime);
-            if (isBalanced)
+            if (job.AwaitsEveryNode)
                 RecordOutages(quorum.Results());
             isInBackground = (!metadata.HasColumns || quorum.LacksMembers) && TryMoveToBackground(upload, blob);
             if (!isInBackground)

@@ -76,4 +76,7 @@ public sealed record BlobUploaderOptions
 
     /// <summary>If set, a node counts as failed when it makes no progress for this long after a quorum has confirmed.</summary>
     internal TimeSpan? StallTimeout { get; init; }
+
+    /// <summary>Whether a full blob waits for every node that responds, as a balanced one always does.</summary>
+    internal bool AwaitsEveryNode { get; init; }
 }

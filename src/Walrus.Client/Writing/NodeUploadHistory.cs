@@ -21,7 +21,7 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
     /// <summary>The last time that the node accepted slivers or confirmed a blob, in any upload.</summary>
     public Progress Progress { get; } = new(time);
 
-    /// <summary>Whether the node has failed the upload of a column blob, and has confirmed nothing since.</summary>
+    /// <summary>Whether the node has failed an upload that awaited it, and has confirmed nothing since.</summary>
     public bool HasOutage => Volatile.Read(ref _outage) is not null;
 
     private bool HasPassedProbe => _probe is { IsCompletedSuccessfully: true, Result: true };
@@ -34,7 +34,7 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
             (_outage, _probe, _relapsedAt) = (null, null, null);
     }
 
-    /// <summary>Records that this node has failed the upload of a column blob.</summary>
+    /// <summary>Records that this node has failed an upload that awaited it.</summary>
     public void RecordOutage(string cause)
     {
         lock (_gate)

@@ -4,7 +4,6 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Watching;
 using Walrus.Client.Work;
 using Walrus.Core;
-using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 
@@ -16,7 +15,7 @@ namespace Walrus.Client.Writing;
 /// </summary>
 internal sealed class RunningUpload : IAsyncDisposable
 {
-    // How long a balanced blob waits for an idle node that it does not need, unless the options have a stall timeout.
+    // How long a blob that awaits every node waits for an idle node that it does not need, unless the options have a stall timeout.
     private static readonly TimeSpan SpareNodeWait = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stop = new();
@@ -38,7 +37,8 @@ internal sealed class RunningUpload : IAsyncDisposable
         NodeUpload[] nodes = [.. committee.Members.Select(
             member => new NodeUpload(_job, member.Name, committee.PairsOf(member, _job.Metadata.BlobId), clients.For(member)))];
         // In-process nodes compete for the same processors. To reach the quorum sooner, spare nodes start only after the first response.
-        bool hasSpares = !_job.Metadata.HasColumns && _atOnce is not null && Array.TrueForAll(nodes, node => node.TakesDirectly(_atOnce));
+        bool hasSpares = _job is { Metadata.HasColumns: false, AwaitsEveryNode: false }
+            && _atOnce is not null && Array.TrueForAll(nodes, node => node.TakesDirectly(_atOnce));
         var served = new Task[nodes.Length];
         for (int member = 0, weight = 0; member < nodes.Length; weight += committee.Members[member++].Weight)
         {
@@ -48,7 +48,7 @@ internal sealed class RunningUpload : IAsyncDisposable
 
         Finished = Task.WhenAll(served);
         _quorum.Anticipate(clients);
-        if ((_job.Options.StallTimeout ?? (_job.Metadata.EncodingType == EncodingType.Balanced ? SpareNodeWait : null)) is not { } timeout)
+        if ((_job.Options.StallTimeout ?? (_job.AwaitsEveryNode ? SpareNodeWait : null)) is not { } timeout)
             return;
         _stallCheck = _job.Time.CreateTimer(_ => _quorum.FailStalledNodes(timeout, IsIdle), null, timeout, period: timeout / 10);
 

@@ -26,6 +26,9 @@ internal sealed class UploadJob(
 
     public BlobUploaderOptions Options => options;
 
+    /// <summary>Whether the certificate also waits for the nodes that it does not need, as long as they respond.</summary>
+    public bool AwaitsEveryNode => options.AwaitsEveryNode || metadata.EncodingType == EncodingType.Balanced;
+
     public TimeProvider Time => time;
 
     /// <summary>Limits the concurrent sliver requests across all nodes.</summary>

@@ -13,7 +13,8 @@ namespace Walrus.Client.Writing;
 /// </summary>
 /// <remarks>
 /// A full blob needs a quorum of the shards, and a compact blob needs all of them. A balanced blob needs about four fifths, but its upload
-/// waits for every node that responds. A node that misses its columns has to download the whole blob to rebuild them.
+/// waits for every node that responds. A node that misses its columns has to download the whole blob to rebuild them. S3's full
+/// blobs wait in the same way, so that they survive as many lost disks as the status says.
 /// </remarks>
 internal sealed class UploadQuorum : IDisposable
 {
@@ -28,7 +29,7 @@ internal sealed class UploadQuorum : IDisposable
     // After more failures than this, a node counts as failed until it confirms, so that a flapping node cannot delay the result forever.
     private const int FailuresForgiven = 2;
 
-    // A node that keeps making a little progress delays a balanced blob by at most this many times the wait for an idle node.
+    // A node that keeps making a little progress delays a blob that awaits it by at most this many times the wait for an idle node.
     private const int SlowNodeFactor = 4;
 
     private readonly BlobUploaderOptions _options;

@@ -171,8 +171,10 @@ internal sealed partial class StoreExecutor(
     {
         _uploadStartedAt ??= time.GetTimestamp();
         TimeSpan remaining = uploader.Deadline - time.GetElapsedTime(_uploadStartedAt.Value);
-        return store.Request.FailsFast
-            ? uploader.UploadOrFailFastAsync(blob, committee, persistence, remaining, replica.Deadlines.UploadStall, stop)
+        if (store.Request.FailsFast)
+            return uploader.UploadOrFailFastAsync(blob, committee, persistence, remaining, replica.Deadlines.UploadStall, stop);
+        return store.Request.AwaitsEveryNode
+            ? uploader.UploadToEveryNodeAsync(blob, committee, persistence, remaining, stop)
             : uploader.UploadAsync(blob, committee, persistence, remaining, stop);
     }
 

@@ -49,6 +49,9 @@ internal sealed record StoreRequest
     /// <summary>Whether a store gives up as soon as too many nodes are absent, and then deletes its registration.</summary>
     public bool FailsFast { get; init; }
 
+    /// <summary>Whether a full blob waits for every node that responds, and not only for a quorum.</summary>
+    public bool AwaitsEveryNode { get; init; }
+
     /// <summary>Provides the reservation for a new blob object. If it is null, a reservation is purchased.</summary>
     public ISpaceSource? Space { get; init; }
 

@@ -91,6 +91,10 @@ internal static class ExtentTable
         static object[] ReadValues(DbDataReader row) => [.. Enumerable.Range(0, row.FieldCount).Select(row.GetValue)];
     }
 
+    /// <summary>Keeps the bytes of a small file in its row, for the case that its blob is lost. The next move drops them.</summary>
+    public static void KeepSpareCopy(this SqlSession db, Extent file) =>
+        db.Execute("UPDATE extent SET data = $2 WHERE id = $1", file.Id, file.Data);
+
     public static Task<List<Extent>> FindExtentsAsync(this SqlSession db, IEnumerable<long> ids) =>
         db.QueryAsync($"SELECT {Columns} FROM extent e {JoinBlob} WHERE e.id {db.InList}", Reader.Read, ids.ToArray());
 

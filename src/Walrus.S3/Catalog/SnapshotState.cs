@@ -71,18 +71,18 @@ internal sealed record SnapshotState(long Number, ObjectId? Head, DateTimeOffset
         db.Execute("UPDATE state SET snapshot_last_id = last_id WHERE snapshot_token = $1", RestoredToken);
 
     /// <summary>Records a snapshot, unless a later attempt has superseded it.</summary>
-    public static void Record(SqlSession db, long number, ObjectId head, DateTimeOffset taken) => db.Execute(
+    public static void Record(SqlSession db, long number, ObjectId head, DateTimeOffset taken, long lastId) => db.Execute(
         """
-        UPDATE state SET snapshot_head = $2, snapshot_time = $3, snapshot_token = NULL, snapshot_last_id = last_id
+        UPDATE state SET snapshot_head = $2, snapshot_time = $3, snapshot_token = NULL, snapshot_last_id = $4
         WHERE snapshot_number = $1
         """,
-        number, head, taken);
+        number, head, taken, lastId);
 
     /// <summary>Records that the catalog's rows exactly match the given snapshot.</summary>
     public static void RecordLoaded(SqlSession db, long number, ObjectId head, DateTimeOffset taken)
     {
         db.Execute("UPDATE state SET snapshot_number = $1, last_id = $2", number, db.LastId);
-        Record(db, number, head, taken);
+        Record(db, number, head, taken, db.LastId!.Value);
     }
 
     /// <summary>Records that the rows come from a backup or an older snapshot. A full snapshot is then due immediately.</summary>

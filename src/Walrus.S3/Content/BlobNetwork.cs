@@ -21,7 +21,7 @@ namespace Walrus.S3.Content;
 /// </summary>
 internal sealed class BlobNetwork(
     S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, CatalogDatabase catalog, ColumnStores columns,
-    BlobServices blobs)
+    BlobServices blobs, WorkingDisks disks)
 {
     /// <summary>How long an unreferenced blob is kept for reads and uploads that are in progress.</summary>
     public static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(30);
@@ -82,12 +82,15 @@ internal sealed class BlobNetwork(
             ReuseResources = false,
             Space = usesSpare ? spare : null,
             Attributes = blob.Attributes,
+            AwaitsEveryNode = true,
         };
         if (await PublishAsync(blob, request, cancellationToken) is not { } outcome)
             return null;
 
         BlobObject stored = (outcome is PublishOutcome.NewlyCreated created ? account.Find(created.Blob.Id) : null)
             ?? throw S3Exception.SlowDown($"The ledger does not have the new blob {outcome.BlobId}.");
+        if (blob.Plan.IsMove)
+            await disks.WaitForAsync(stored.BlobId, cancellationToken);
         return PlaceFiles(blob, stored.End < end ? await ExtendAsync(stored, end, cancellationToken) : stored);
     }
 

@@ -128,7 +128,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
 
     /// <summary>
     /// Reads stored bytes, and continues at the extent's new location if its blob disappears. A long download may outlast the grace period,
-    /// and there is none when space is short.
+    /// and there is none when space is short. If the extent's row has a copy of the bytes, continues with that.
     /// </summary>
     private async Task FollowMovesAsync(ReadStored read, Extent extent, ByteRange range, ByteSink sink, CancellationToken cancellationToken)
     {
@@ -140,10 +140,13 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
         catch (Exception ex) when (extent.Id != 0 && IsUnreadable(ex))
         {
             List<Extent> current = await catalog.QueryAsync(db => db.FindExtentsAsync([extent.Id]));
-            if (current is not [{ Location: { } place } moved] || place.Object == extent.Location!.Object)
+            ByteRange rest = new(range.Offset + copied, range.Length - copied);
+            if (current is [{ Data: { } spare }])
+                await sink(spare.AsMemory((int)rest.Offset, (int)rest.Length));
+            else if (current is not [{ Location: { } place } moved] || place.Object == extent.Location!.Object)
                 throw;
-            if (copied < range.Length)
-                await FollowMovesAsync(read, moved, new ByteRange(range.Offset + copied, range.Length - copied), sink, cancellationToken);
+            else if (rest.Length > 0)
+                await FollowMovesAsync(read, moved, rest, sink, cancellationToken);
         }
 
         ValueTask CountAsync(ReadOnlyMemory<byte> bytes)

@@ -60,6 +60,9 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     /// </summary>
     public bool CanWait => Purpose is StorePurpose.Rewrite or StorePurpose.Merge or StorePurpose.Conversion;
 
+    /// <summary>Whether maintenance copies files that were acknowledged earlier, and then gives up their old place.</summary>
+    public bool IsMove => CanWait || Purpose is StorePurpose.Packing or StorePurpose.Purge;
+
     /// <inheritdoc cref="Placement.Merges"/>
     public int Merges { get; init; }
 }

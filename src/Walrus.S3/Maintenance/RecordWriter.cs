@@ -23,7 +23,7 @@ internal sealed record NewRecord(long Bucket, LockRecord Record, ObjectId[] Blob
 /// </summary>
 internal sealed class RecordWriter(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobWriter writer, PermanentBlobs permanent, LockTerms terms,
-    BlobSizes sizes, IHostApplicationLifetime lifetime) : Batcher<NewRecord, bool>
+    BlobSizes sizes, WorkingDisks disks, IHostApplicationLifetime lifetime) : Batcher<NewRecord, bool>
 {
     // The bytes added by encryption and by the brackets of the JSON array.
     private const int FileOverhead = 64;
@@ -64,12 +64,15 @@ internal sealed class RecordWriter(
         NewExtent stored = new(
             new Extent(Id: 0, records.Length, SealedKey: null, Data: null, Location: null), records.Length, placements[^1]);
 
+        // A request waits for this, so it cannot wait for a slow disk as other moves do. The database then goes on protecting the files.
+        Extent[] atRisk = smallFiles is [] || disks.Have(placements[0].Location.Blob) ? [] : smallFiles;
         return await catalog.WriteAsync(
             async db =>
             {
                 foreach ((ObjectId blob, long epoch) in lockedEpochs)
                     db.RaiseLockedEpoch(blob, epoch, account.Find(blob)?.End ?? default);
                 await db.MoveExtentsAsync(batch[0].Bucket, [.. smallFiles.Zip(placements)]);
+                Array.ForEach(atRisk, db.KeepSpareCopy);
                 return await AttachAsync(db, batch, stored);
             },
             lifetime.ApplicationStopped);

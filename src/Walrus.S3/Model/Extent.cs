@@ -28,7 +28,8 @@ internal sealed record BlobLocation(BlobId Blob, ObjectId Object, QuiltColumns? 
 
 /// <summary>
 /// An immutable run of stored bytes. It can move from <c>Data</c> in its row to a blob, and from one blob to another. The length includes
-/// the authentication tags. Unencrypted extents have no key.
+/// the authentication tags. Unencrypted extents have no key. A small locked file keeps its <c>Data</c> as a spare copy if a
+/// working disk lacked its blob at the time of the move.
 /// </summary>
 internal sealed record Extent(long Id, long Length, byte[]? SealedKey, byte[]? Data, BlobLocation? Location);
 

@@ -17,7 +17,7 @@ internal sealed class NameSteps(
 {
     private NameLog? _log;
     private Numbering? _numbering;
-    private long _lastChange, _firstStepBytes;
+    private long _lastChange, _lastSnapshot, _firstStepBytes;
 
     /// <summary>
     /// Values that change whenever the ids in the <c>change</c> table may have been reset. A reset requires a new <c>NameLog</c>.
@@ -64,11 +64,15 @@ internal sealed class NameSteps(
         // Start a new log if the change ids may have been reset. A failover of a remote database can reset them. Any error from such a
         // database could be a failover, so each error starts a new log.
         Numbering numbering = new(state.Head, await db.ReadLoadStampAsync(engine), engine.IsRemote ? catalog.Failures : 0);
+
+        // A new snapshot gets a step even if no row has changed. A recovery would otherwise take the log for outdated, and need that
+        // snapshot, which a slow disk may still lack.
+        bool needsStep = state.LastChange != _lastChange || lastSnapshot != _lastSnapshot;
         if (numbering != _numbering)
             await StartLogAsync(db, folder, state.Head, lastSnapshot, cancellationToken);
-        else if (state.LastChange != _lastChange)
+        else if (needsStep)
             await _log!.AppendAsync(lastSnapshot, step => SnapshotFormat.SaveStepAsync(db, step, _lastChange, cancellationToken));
-        (_numbering, _lastChange, Version) = (numbering, state.LastChange, CatalogVersion.Of(state));
+        (_numbering, _lastChange, _lastSnapshot, Version) = (numbering, state.LastChange, lastSnapshot, CatalogVersion.Of(state));
         return place;
     }
 

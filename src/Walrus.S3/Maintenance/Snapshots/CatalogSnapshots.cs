@@ -18,7 +18,7 @@ namespace Walrus.S3.Maintenance.Snapshots;
 internal sealed class CatalogSnapshots(
     S3Setup setup, CatalogDatabase catalog, SnapshotIndex index, SnapshotReader reader, BlobAccount account, BlobDeleter deleter,
     BlobSizes sizes, SpoolSpace space, NetworkClock clock, CatalogFence fence, BlobNetwork network, StoreBudget budget,
-    ColumnStores columns, HoldRecovery holds, SpareSpace spare, ChangeGate changes, SnapshotRetention retention)
+    ColumnStores columns, HoldRecovery holds, SpareSpace spare, ChangeGate changes, SnapshotRetention retention, WorkingDisks disks)
     : BlobWriter(network, budget, columns)
 {
     // The maximum number of incremental snapshots before they are merged into one. Each is a blob that must be paid for.
@@ -31,6 +31,7 @@ internal sealed class CatalogSnapshots(
     private static readonly TimeSpan Period = BlobNetwork.GracePeriod / 2;
 
     private readonly ConcurrencyLimiter _oneAtATime = Limiters.Create(1, waiting: int.MaxValue);
+    private readonly SnapshotAdoption _adoption = new(catalog, index, changes, disks, clock);
     private readonly Lock _lock = new();
     private Task? _claim;
     private Misfit? _misfit;
@@ -79,12 +80,12 @@ internal sealed class CatalogSnapshots(
     /// </summary>
     public async Task<bool> ShrinkAsync(CancellationToken cancellationToken)
     {
-        long before = SizeOfChain(await catalog.QueryAsync(SnapshotState.ReadAsync));
+        long before = SizeOfChain(await _adoption.ReadStateAsync());
         if (!await TakeIfAsync(IsOversized, Scope.Full, cancellationToken))
             return false;
 
         // Avoid repeating a full snapshot that saved little space. Remember its size, and wait until the snapshots take much more.
-        long after = SizeOfChain(await catalog.QueryAsync(SnapshotState.ReadAsync));
+        long after = SizeOfChain(await _adoption.ReadStateAsync());
         _smallestChain = before > WithMargin(after) ? 0 : after;
         return true;
 
@@ -139,8 +140,9 @@ internal sealed class CatalogSnapshots(
     private async Task<bool> TakeIfAsync(Func<SnapshotState, bool> isWanted, Scope scope, CancellationToken cancellationToken)
     {
         using RateLimitLease turn = await _oneAtATime.AcquireAsync(1, cancellationToken);
-        if (!isWanted(await catalog.QueryAsync(SnapshotState.ReadAsync)))
-            return false;
+        bool hasAdopted = await _adoption.TryAdoptAsync(cancellationToken);
+        if (!isWanted(await _adoption.ReadStateAsync()))
+            return hasAdopted;
 
         SnapshotLink? newest = (await index.ListHeadsAsync(cancellationToken)).LastOrDefault();
         SnapshotState state = await fence.CheckAsync(newest);
@@ -164,11 +166,7 @@ internal sealed class CatalogSnapshots(
 
         await Budget.RequireFundsAsync(demand);
         SnapshotLink head = await UploadAsync(file, label with { Number = number, Token = token }, cancellationToken);
-
-        using RateLimitLease withoutSteps = await changes.EnterAsync(cancellationToken);
-        await catalog.WriteAsync(db => SnapshotState.Record(db, number, head.Blob.Id, label.Taken), cancellationToken);
-        foreach ((long, long) range in saved.ChangeRanges())
-            await catalog.WriteAsync(db => SnapshotState.ForgetChanges(db, range, number), cancellationToken);
+        await _adoption.OfferAsync(head, saved, cancellationToken);
         return true;
     }
 

@@ -35,7 +35,9 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public int Shards { get; init; } = 10;
 
-    public TimeProvider? Clock { get; init; }
+    public TimeProvider? Clock { get; set; }
+
+    public TimeSpan HangTimeout { get => _disks.HangTimeout; init => _disks.HangTimeout = value; }
 
     public bool? KeysOnDisks { get; set; } = true;
 
@@ -102,6 +104,7 @@ internal sealed class RecoverySite : IAsyncDisposable
     public async Task StopAsync()
     {
         Hardware.Repair();
+        _disks.ResumeAll();
         if (_server is not null)
             await _server.DisposeAsync();
     }

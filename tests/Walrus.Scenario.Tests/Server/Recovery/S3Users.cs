@@ -34,12 +34,23 @@ internal sealed class S3Users(string data) : IDisposable
 
     public Task CreateBucketAsync() => Management.CreateBucketAsync(Bucket, isPublic: false, CancellationToken.None, "full");
 
-    public async Task PutAsync(string key, int length)
+    public async Task PutAsync(string key, int length, Dictionary<string, string>? headers = null)
     {
         byte[] content = Bytes.Random(Interlocked.Increment(ref _seed), length);
         Forget(key);
-        await RequireAsync(HttpMethod.Put, $"/{Bucket}/{key}", content);
+        await RequireAsync(HttpMethod.Put, $"/{Bucket}/{key}", content, headers);
         _objects[key] = content;
+    }
+
+    /// <summary>Turns Object Lock on for the bucket, and stores an object in compliance mode.</summary>
+    public async Task PutLockedAsync(string key, int length)
+    {
+        await RequireAsync(
+            HttpMethod.Put, $"/{Bucket}?versioning=", [.. "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8]);
+        await RequireAsync(
+            HttpMethod.Put, $"/{Bucket}?object-lock=",
+            [.. "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>"u8]);
+        await PutAsync(key, length, CreateLockHeaders());
     }
 
     public async Task PutBothSizesAsync(string prefix)
@@ -61,11 +72,7 @@ internal sealed class S3Users(string data) : IDisposable
         await RequireAsync(HttpMethod.Put, "/vault", headers: new() { ["x-amz-bucket-object-lock-enabled"] = "true" });
         await RequireAsync(HttpMethod.Put, "/held", headers: new() { ["x-amz-bucket-object-lock-enabled"] = "true" });
         await RequireAsync(HttpMethod.Put, "/vault/deed", [1]);
-        await RequireAsync(HttpMethod.Put, "/vault/deed", [2], new()
-        {
-            ["x-amz-object-lock-mode"] = "COMPLIANCE",
-            ["x-amz-object-lock-retain-until-date"] = $"{DateTime.UtcNow.AddDays(20):s}Z",
-        });
+        await RequireAsync(HttpMethod.Put, "/vault/deed", [2], CreateLockHeaders());
         await RequireAsync(HttpMethod.Put, "/vault?policy=", Encoding.UTF8.GetBytes(Policy));
         S3KeyBody key = await Management.CreateKeyAsync(new("reader", Policy: KeyPolicy), CancellationToken.None);
         _settings = (key, await ListVersionsAsync());
@@ -114,6 +121,12 @@ internal sealed class S3Users(string data) : IDisposable
     }
 
     public void Dispose() => _connections.Dispose();
+
+    private static Dictionary<string, string> CreateLockHeaders() => new()
+    {
+        ["x-amz-object-lock-mode"] = "COMPLIANCE",
+        ["x-amz-object-lock-retain-until-date"] = $"{DateTime.UtcNow.AddDays(20):s}Z",
+    };
 
     private async Task<string[]> ListVersionsAsync()
     {

@@ -1,0 +1,134 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Nodes;
+using Walrus.S3.Catalog;
+using Walrus.S3.Content;
+using Walrus.S3.Maintenance.Snapshots;
+using Walrus.S3.Model;
+using Walrus.Server.Tests.Disks;
+
+namespace Walrus.Server.Tests.Recovery;
+
+/// <summary>Tests a disk that stalls for longer than an upload waits, but is not reported as hung yet.</summary>
+[LinuxOnly]
+public sealed class SlowDiskTests : IAsyncDisposable
+{
+    private readonly RecoverySite _site = new() { HangTimeout = TimeSpan.FromMinutes(10) };
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private CatalogSnapshots Snapshots => _site.Services.GetRequiredService<CatalogSnapshots>();
+
+    private SimulatedDisk SlowDisk => _site.Disks[3];
+
+    public ValueTask DisposeAsync() => _site.DisposeAsync();
+
+    [Fact]
+    public async Task A_recovery_does_not_need_a_snapshot_that_the_disk_lacks()
+    {
+        await FoundAndStallAsync();
+        await Snapshots.TakeFullAsync(Cancel);
+
+        // A server that is short of space deletes superseded snapshots at once.
+        await Snapshots.DeleteUnneededAsync(Cancel);
+        await _site.Users.PutAsync("after", S3Users.Small);
+        await _site.Services.WaitForCopiesAsync(3);
+
+        await LoseDataFolderAndTwoOtherDisksAsync();
+    }
+
+    [Fact]
+    public async Task A_recovery_does_not_need_that_snapshot_if_nothing_has_changed_since()
+    {
+        await FoundAndStallAsync();
+        await Snapshots.TakeFullAsync(Cancel);
+        await _site.Services.WaitForCopiesAsync(3);
+
+        await LoseDataFolderAndTwoOtherDisksAsync();
+    }
+
+    [Fact]
+    public async Task A_small_file_that_is_locked_meanwhile_survives_the_loss_of_its_quilt()
+    {
+        await FoundAndStallAsync();
+        await _site.Users.PutLockedAsync("deed", 5000);
+        await _site.Services.WaitForCopiesAsync(3);
+
+        await LoseDataFolderAndTwoOtherDisksAsync();
+    }
+
+    [Fact]
+    public async Task The_snapshot_is_not_repeated_and_takes_over_once_the_disk_has_it()
+    {
+        await FoundAndStallAsync();
+        ObjectId? older = (await ReadStateAsync()).Head;
+        await Snapshots.TakeAsync(Cancel);
+        SnapshotLink? newer = await _site.Services.GetRequiredService<SnapshotIndex>().FindNewestAsync(Cancel);
+
+        Assert.False(await Snapshots.TakeIfChangedAsync(Cancel));
+        Assert.Equal(older, (await ReadStateAsync()).Head);
+
+        SlowDisk.Resume();
+        await Until("the snapshot takes over", () => Snapshots.TakeIfChangedAsync(Cancel));
+        SnapshotState state = await ReadStateAsync();
+        Assert.Equal((newer!.Blob.Id, false), (state.Head, state.HasChanges));
+    }
+
+    [Fact]
+    public async Task A_snapshot_does_not_wait_for_a_disk_that_has_failed()
+    {
+        await _site.FoundAsync();
+        await _site.StopAsync();
+        SlowDisk.Unplug();
+        await _site.RestartAsync();
+        await _site.Users.PutAsync("before", S3Users.Small);
+
+        await Snapshots.TakeAsync(Cancel);
+
+        Assert.False((await ReadStateAsync()).HasChanges);
+    }
+
+    [Fact]
+    public async Task Files_are_moved_only_into_a_blob_that_the_disk_has()
+    {
+        await FoundAndStallAsync();
+        int blobs = CountCertifiedBlobs();
+        NewBlob pack = new(new MemoryBlobSource(new byte[1000]), new StorePlan(StorePurpose.Packing));
+
+        Task<Placement[]> storing = Snapshots.StoreAsync(pack, Cancel);
+        await Until("the other disks have certified the blob", () => CountCertifiedBlobs() > blobs);
+        await _site.Services.WaitForCopiesAsync(3);
+        Assert.False(storing.IsCompleted);
+
+        SlowDisk.Resume();
+        BlobId stored = (await storing)[0].Location.Blob;
+        Assert.All(_site.Services.GetRequiredService<LocalNodes>().All, node => Assert.NotEmpty(node.Store.ListSlivers(stored)));
+    }
+
+    private int CountCertifiedBlobs() => _site.Ledger.Read(static machine => machine.CertifiedBlobs(after: (BlobId?)null, 1000).Count);
+
+    private Task<SnapshotState> ReadStateAsync() =>
+        _site.Services.GetRequiredService<CatalogDatabase>().QueryAsync(SnapshotState.ReadAsync);
+
+    private async Task FoundAndStallAsync()
+    {
+        await _site.FoundAsync();
+        await _site.Services.Job("s3_maintenance").StopAsync(Cancel);
+        await Snapshots.TakeAsync(Cancel);
+        await _site.Users.PutBothSizesAsync("before");
+        await _site.WaitForAsync("every disk has the keys", static recovery => recovery.KeyShares == 4);
+        await _site.Services.WaitForCopiesAsync(4);
+        SlowDisk.Hang(DiskCalls.Writes);
+    }
+
+    private async Task LoseDataFolderAndTwoOtherDisksAsync()
+    {
+        await _site.CrashAsync();
+        _site.LoseDataFolder();
+        _site.ReplaceWithBlank(0);
+        _site.ReplaceWithBlank(1);
+        await _site.RecoverAsync();
+        await _site.Users.PutBothSizesAsync("recovered");
+    }
+}
