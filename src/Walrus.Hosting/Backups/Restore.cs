@@ -10,6 +10,7 @@ using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Serving;
+using Walrus.Hosting.Start;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;
 using Walrus.Storage;
@@ -110,6 +111,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         if (!await request.AgreeAsync(plan))
             return null;
 
+        DateTimeOffset? date = withLedger ? await new RestoreDates(Options).ChooseAsync(_store!, request.Time, cancellationToken) : null;
         string? replaced = obstacles.HasLedger || obstacles.HasNames ? await ArchiveReplacedAsync(withLedger, cancellationToken) : null;
         int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys, withLedger) : 0;
         if (withLedger)
@@ -123,8 +125,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
             await RestoreClusterAsync(secret, founding, parts, cancellationToken);
 
         // Servers refuse to start before this step, so no server runs with a partially restored backup.
-        if (withLedger)
-            await FinishAsync(cancellationToken);
+        if (date is not null)
+            await FinishAsync(date.Value, cancellationToken);
         return new RestoreResult(Manifest, keys, withLedger ? _store!.Place : null, withNames ? catalog!.Place : null, unpacked, _setAside)
         {
             Replaced = replaced,
@@ -184,11 +186,10 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         }
     }
 
-    private async Task FinishAsync(CancellationToken cancellationToken)
+    private async Task FinishAsync(DateTimeOffset date, CancellationToken cancellationToken)
     {
-        DateTimeOffset now = request.Time.GetUtcNow();
-        RecordRestore(now);
-        await _store!.FinishRestoreAsync(now, cancellationToken);
+        RecordRestore(date);
+        await _store!.FinishRestoreAsync(date, cancellationToken);
     }
 
     private BackupParts ChooseParts(CatalogBackup? catalog)

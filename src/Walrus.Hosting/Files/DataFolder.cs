@@ -87,6 +87,9 @@ internal sealed record DataFolder(string Root)
     /// <summary>The <c>DiskRecord</c>, which <c>ProcessDisks</c> writes.</summary>
     public string Disks => Of("disks.json");
 
+    /// <summary>The number of the server's last run, which orders its recovery copies. <c>RunCounter</c> writes it.</summary>
+    public string LastRun => Of("last-run");
+
     /// <summary>The indexes of the stores on the disks. <c>ProcessDisks</c> opens them, and removes those that no disk needs.</summary>
     public string Indexes => Of("indexes");
 

@@ -83,6 +83,9 @@ public sealed record ProcessParts
     /// <summary>The cluster's genesis and imported keys, encrypted with the cluster's secret. Null if there is no secret.</summary>
     internal byte[]? SealedFounding { get; init; }
 
+    /// <summary>The number of the last run of which the start has found a recovery copy, or 0.</summary>
+    internal long LastCopiedRun { get; init; }
+
     /// <summary>An error message for each component that could not be opened. The process runs without these components.</summary>
     public IReadOnlyList<string> Faults { get; init; } = [];
 

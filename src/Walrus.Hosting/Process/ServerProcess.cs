@@ -174,6 +174,7 @@ public sealed class ServerProcess : IAsyncDisposable
             Transport = _transport,
             Nodes = nodes,
             Disks = _nodes.Disks,
+            LastCopiedRun = start.LastCopiedRun,
             Faults = _nodes.Faults,
             TakesDevelopmentControls = _options.Dev,
             NodeSettings = _options.NodeSettings,

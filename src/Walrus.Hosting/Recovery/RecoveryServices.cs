@@ -41,6 +41,7 @@ internal static class RecoveryServices
             Founding = parts.SealedFounding,
             JournalFolder = options.Journal == StorageKind.Local ? StorageFactory.JournalFolder(options) : null,
         });
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RunCounter>(provider, options.Data!, parts.LastCopiedRun));
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RecoveryPoints>(provider, options, parts));
         if (!options.IsCluster)
             services.AddSingleton<CommitLog>().AddSingleton<ICommitLog>(static provider => provider.GetRequiredService<CommitLog>());

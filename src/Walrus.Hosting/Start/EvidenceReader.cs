@@ -1,10 +1,8 @@
-using System.Globalization;
 using Walrus.Core.Bcs;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
-using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.S3;
 using Walrus.Ledger.Journals;
@@ -18,6 +16,7 @@ namespace Walrus.Hosting.Start;
 internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, CancellationToken cancellationToken)
 {
     private readonly Takeover _takeover = new(options);
+    private readonly RestoreDates _restores = new(options);
 
     private string Place => options.Journal switch
     {
@@ -39,7 +38,7 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
         IsCluster = options.IsCluster,
         Follows = options.Ledger is not null,
         OpensSlivers = _takeover.OpensSlivers,
-        LastRestore = FindLastRestore(),
+        LastRestore = _restores.FindLastHandled(),
         IsGracePending = options.Data is { GracePending.IsSet: true },
         TookOver = options.Data is { TookOver.IsSet: true },
     };
@@ -64,19 +63,6 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
     }
 
     private static string Quote(string path) => path.Contains(' ') ? $"\"{path}\"" : path;
-
-    private static DateTimeOffset? FindTakeover(RecoveryFolder folder)
-    {
-        try
-        {
-            return folder.FindTakeover();
-        }
-        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
-        {
-            // Ignore this disk. The other disks record the same restore time, and the server reports unreadable disks elsewhere.
-            return null;
-        }
-    }
 
     private async Task<StartEvidence> CompareAsync(List<StoredCopy> copies)
     {
@@ -170,6 +156,7 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
         CopiedNames? names = options.Roles.HasFlag(ServerRoles.S3) && !options.IsCluster ? copy.Mark.Names : null;
         return new CopyEvidence(copy.Describe(), copy.Mark.Time, entry)
         {
+            Run = copy.Mark.Stamp.Run,
             IsDiscarded = IsDiscarded(entry),
             Names = names is null || IsDiscarded(DiscardedCopies.EntryFor(names)) ? null : names,
         };
@@ -191,12 +178,7 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
 
     private DateTimeOffset[] ListTakeovers() => options.Ledger is not null
         ? []
-        : [.. RecoveryFolder.List(options).Select(FindTakeover).OfType<DateTimeOffset>()
-            .Where(takeover => !IsDiscarded(DiscardedCopies.EntryFor(takeover)))];
-
-    private DateTimeOffset? FindLastRestore() =>
-        options.Data?.LastRestore is var file && File.Exists(file)
-        && DateTimeOffset.TryParse(File.ReadAllText(file), CultureInfo.InvariantCulture, out DateTimeOffset seen) ? seen : null;
+        : [.. _restores.ListTakeovers().Where(takeover => !IsDiscarded(DiscardedCopies.EntryFor(takeover)))];
 
     private string? FindKeysOfNetwork() =>
         options is { GenesisFile: null, IsCluster: false, Journal: not StorageKind.Memory, Data: { Founding.IsSet: false, Keys: var keys } }

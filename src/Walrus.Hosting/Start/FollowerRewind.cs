@@ -5,6 +5,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Start;
 using Walrus.Ledger.Blocks;
 using Walrus.Storage.Journals;
 
@@ -36,11 +37,11 @@ internal static class FollowerRewind
             await SaveAsync(journal, end, spool, cancellationToken);
         }
 
-        DateTimeOffset now = time.GetUtcNow();
-        await store.BeginRestoreAsync(string.Create(CultureInfo.InvariantCulture, $"before_{now:yyyyMMddHHmmss}"), cancellationToken);
+        DateTimeOffset date = await new RestoreDates(options).ChooseAsync(store, time, cancellationToken);
+        await store.BeginRestoreAsync(string.Create(CultureInfo.InvariantCulture, $"before_{date:yyyyMMddHHmmss}"), cancellationToken);
         await using (ILedgerJournal journal = store.OpenJournal())
             await LoadAsync(spool, journal, cancellationToken);
-        await store.FinishRestoreAsync(now, cancellationToken);
+        await store.FinishRestoreAsync(date, cancellationToken);
         return true;
     }
 

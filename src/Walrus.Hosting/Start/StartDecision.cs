@@ -56,6 +56,7 @@ internal static class StartDecision
             Changes = [.. from change in changes where change.IsDue select change.Change],
             Discards = discards,
             LastRestore = lastRestore,
+            LastCopiedRun = evidence.Copies.Select(static copy => copy.Run).DefaultIfEmpty().Max(),
             CopiedNames = evidence is { Names: null, AreNamesDue: false, LedgerWasRestored: false }
                 ? FindLatestNames(evidence)?.Names!.Version
                 : null,

@@ -102,6 +102,9 @@ internal sealed record TraceEvidence(LedgerTrace Trace)
 /// <param name="Entry">The copy's line in <see cref="DataFolder.DiscardedCopies"/>.</param>
 internal sealed record CopyEvidence(string Description, DateTimeOffset Time, string Entry)
 {
+    /// <summary>The number of the run that has written the copy, or 0 if its release did not count runs.</summary>
+    public long Run { get; init; }
+
     /// <summary>Whether the copy has blocks that the ledger lacks.</summary>
     public bool IsAhead { get; init; }
 

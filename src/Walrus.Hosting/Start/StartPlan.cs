@@ -51,4 +51,7 @@ internal sealed record StartPlan(StartKind Kind)
 
     /// <summary>The version that S3's database must have reached, if the start could not compare it with the recovery copies.</summary>
     public CatalogVersion? CopiedNames { get; init; }
+
+    /// <summary>The number of the last run that has written one of the recovery copies, or 0.</summary>
+    public long LastCopiedRun { get; init; }
 }

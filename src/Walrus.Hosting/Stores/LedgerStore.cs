@@ -79,6 +79,10 @@ internal abstract class LedgerStore(ServerOptions options)
             $"The restore of the ledger in {Place} has not finished. If it was interrupted, run 'walrus restore --replace' again.");
     }
 
+    /// <summary>Returns the time of the last restore, or null if there has been none or it has not finished.</summary>
+    public async Task<DateTimeOffset?> FindFinishedRestoreAsync(CancellationToken cancellationToken) =>
+        DateTimeOffset.TryParse(await ReadNoteAsync(cancellationToken), CultureInfo.InvariantCulture, out var time) ? time : null;
+
     public async Task<bool> IsRestoreUnfinishedAsync(CancellationToken cancellationToken) =>
         await ReadNoteAsync(cancellationToken) == Unfinished;
 

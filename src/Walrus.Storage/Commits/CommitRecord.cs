@@ -3,13 +3,19 @@ using System.Buffers.Binary;
 namespace Walrus.Storage.Commits;
 
 /// <summary>Identifies one state of a server.</summary>
-/// <param name="Generation">Identifies one run of the process. It is ordered by time, and cannot be guessed.</param>
+/// <param name="Generation">Identifies one run of the process. It cannot be guessed, and begins with the time of day.</param>
 /// <param name="Sequence">Counts the changes during that run, from 1.</param>
 internal readonly record struct CommitStamp(Guid Generation, long Sequence) : IComparable<CommitStamp>
 {
+    /// <summary>
+    /// Counts the server's runs. It is 0 for those of release 1.5, which precede all others, and are ordered by their generation. The
+    /// header of a record leaves it out.
+    /// </summary>
+    public long Run { get; init; }
+
     public CommitStamp Next() => this with { Sequence = Sequence + 1 };
 
-    public int CompareTo(CommitStamp other) => (Generation, Sequence).CompareTo((other.Generation, other.Sequence));
+    public int CompareTo(CommitStamp other) => (Run, Generation, Sequence).CompareTo((other.Run, other.Generation, other.Sequence));
 }
 
 /// <summary>

@@ -33,7 +33,8 @@ internal sealed record RecoveryPoint(
 
 /// <summary>Captures the server's state for the recovery copies. Only one call may run at a time.</summary>
 internal sealed class RecoveryPoints(
-    ServerOptions options, ProcessParts parts, RecoveryDisks disks, RecoveryLimits limits, LedgerReplica replica, IServiceProvider services)
+    ServerOptions options, ProcessParts parts, RecoveryDisks disks, RecoveryLimits limits, LedgerReplica replica, RunCounter runs,
+    IServiceProvider services)
 {
     private const long MinLogGrowth = 1 << 20;
 
@@ -80,7 +81,7 @@ internal sealed class RecoveryPoints(
 
         long needed = _last is { } last && await IsIdleAsync(last.Place, place, cancellationToken) ? last.NeededPosition : place.Position;
         string? record = options.IsCluster ? null : parts.Disks?.DescribeForRecovery();
-        CommitStamp stamp = _last?.Stamp ?? new CommitStamp(Guid.CreateVersion7(time), Sequence: 0);
+        CommitStamp stamp = _last?.Stamp ?? new CommitStamp(Guid.CreateVersion7(time), Sequence: 0) { Run = runs.Advance() };
         if ((needed, record, _names?.Copied.End) != (_last?.NeededPosition, _last?.Disks, _last?.Names?.Copied.End))
             stamp = stamp.Next();
         if (_names is ({ } log, { } copied) && NamesFailure is null)

@@ -28,21 +28,21 @@ internal sealed partial class ErasedSnapshots(
     private static readonly string[] SignsOfWrongDisks = ["disk_missing", "disk_failed", MovePause.DisksReplaced.Name];
 
     private volatile bool _knowsOfRestore;
-    private DateTimeOffset _due;
+    private TimeSpan _due;
     private int _doublings;
     private volatile bool _hasUnrecordedRestore = setup.LastRestore is not null;
 
     /// <summary>Checks the next page of the account's blobs, if a restore needs that. The result is positive after progress.</summary>
     public async Task<int> CheckIfDueAsync(CancellationToken cancellationToken)
     {
-        if (clock.GetUtcNow() < _due || await FindCurrentChainAsync() is [])
+        if (clock.Elapsed < _due || await FindCurrentChainAsync() is [])
             return 0;
 
         await RecordLedgerRestoreAsync(cancellationToken);
         if (await CheckIfRestoredAsync(cancellationToken) is > 0 and var handled)
             return handled;
 
-        _due = clock.GetUtcNow() + FirstRetry * (1 << _doublings);
+        _due = clock.Elapsed + FirstRetry * (1 << _doublings);
         _doublings = Math.Min(_doublings + 1, MaxDoublings);
         return 0;
     }

@@ -23,6 +23,30 @@ internal sealed class SnapshotRetention(
     private static readonly TimeSpan MinInterval = TimeSpan.FromMinutes(15);
 
     /// <summary>
+    /// Counts the oldest snapshots that were superseded more than <c>retention</c> ago. A date that is in the future, or before that of an
+    /// earlier snapshot, comes from a wrong clock and proves nothing.
+    /// </summary>
+    /// <param name="taken">The dates of the snapshots, in the order of their numbers.</param>
+    public static int CountExpired(IReadOnlyList<DateTimeOffset> taken, DateTimeOffset now, TimeSpan retention)
+    {
+        if (retention == TimeSpan.Zero)
+            return Math.Max(taken.Count - 1, 0);
+
+        int expired = 0;
+        DateTimeOffset latest = DateTimeOffset.MinValue;
+        foreach ((int predecessors, DateTimeOffset date) in taken.Index())
+        {
+            if (date > now || date < latest)
+                continue;
+            latest = date;
+            if (date <= now - retention)
+                expired = predecessors;
+        }
+
+        return expired;
+    }
+
+    /// <summary>
     /// Releases the snapshots that were superseded more than <c>retention</c> ago. Releases more if the rest take too much space.
     /// </summary>
     public async Task KeepAsync(TimeSpan retention, CancellationToken cancellationToken)
@@ -30,8 +54,7 @@ internal sealed class SnapshotRetention(
         List<ObjectId> seen = await catalog.QueryAsync(BlobTable.ListLiveSnapshotBlobsAsync);
         List<SnapshotLink> heads = await index.ListHeadsAsync(cancellationToken);
         SnapshotState state = await fence.CheckAsync(heads.LastOrDefault());
-        DateTimeOffset cutoff = clock.GetUtcNow() - retention;
-        int first = Math.Max(heads.FindLastIndex(head => head.Label.Taken <= cutoff), 0);
+        int first = CountExpired(heads.ConvertAll(static head => head.Label.Taken), clock.Earliest, retention);
 
         long stored = await catalog.QueryAsync(UsageTable.CountUnitsAsync) * BlobSizes.UnitBytes;
         long budget = Math.Min(Math.Max(stored / 20, MinBudget), account.Capacity / 20);

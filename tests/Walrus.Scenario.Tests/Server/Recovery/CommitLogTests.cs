@@ -255,7 +255,7 @@ public sealed class CommitLogTests : IAsyncDisposable
 
     private static async Task DamageFirstNeededRecordAsync(string copy)
     {
-        CommitStamp first = (await CopyMark.ReadAsync(new LocalDevice(copy), default))!.Stamp.Next();
+        CommitStamp first = (await CopyMark.ReadAsync(new LocalDevice(copy), default))!.Stamp.Next() with { Run = 0 };
         foreach (string file in Directory.GetFiles(copy, "commits-*"))
         {
             byte[] bytes = await File.ReadAllBytesAsync(file);
