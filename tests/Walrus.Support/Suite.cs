@@ -23,7 +23,8 @@ public enum Suite
     Crashes,
 
     /// <summary>
-    /// Runs the disk simulation with random seeds for 20 minutes. Disks fail, fill up, stay dead for weeks and are swapped.
+    /// Runs the disk simulation with random seeds for 20 minutes. Disks fail, lag, fill up, stay dead for weeks and are swapped. The
+    /// clock leaps, and the power fails.
     /// </summary>
     Disks,
 

@@ -30,6 +30,15 @@ public enum Accident
     /// <summary>S3's database loses its last commits. The start is refused, and the folder is rebuilt from the disks.</summary>
     DatabaseWentBack,
 
+    /// <summary>One disk lags during a snapshot or an upload. Then the power fails.</summary>
+    SlowDisk,
+
+    /// <summary>A disk misses uploads, and returns. The power fails right after the status has improved.</summary>
+    DiskReturns,
+
+    /// <summary>The clock leaps forward or back, and is corrected while a disk is away. Then the power fails.</summary>
+    ClockLeaps,
+
     /// <summary>
     /// Three buckets, one in each encoding, each change to the next one. A run that includes this scenario
     /// uses both encodings from the start.

@@ -97,13 +97,24 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
 
     /// <summary>
     /// Returns whether the server is healthy. Warnings about low space are ignored if the workload has filled the server. A node that
-    /// missed a challenge during a fault rightly stays unproven until the next one, even if it has lost nothing.
+    /// missed a challenge during a fault rightly stays unproven until the next one, even if it has lost nothing. After a fast clock, the
+    /// ledger's time is rightly reported as ahead.
     /// </summary>
-    private bool IsHealthy(NetworkStatusBody status) => status.Status == NetworkStatusBody.Healthy
-        || (status.Status == NetworkStatusBody.Degraded && status.Has("node_unproven")
-            && status.Processes[0].Problems.All(static problem => problem.Name == "node_unproven")
-            && status.Nodes.All(static node => node is { State: NodeStatusBody.Up, FailedProof: null or { Refuted: 0 } }))
-        || (users.HasFilled && status.Processes[0].Problems.All(static problem => problem.Name is "capacity_low" or "running_out"));
+    private bool IsHealthy(NetworkStatusBody status)
+    {
+        string[] problems = [.. status.Processes[0].Problems.Select(static problem => problem.Name)];
+        if (site.Clock.HasLeapt && problems.Contains("clock_wrong"))
+        {
+            problems = [.. problems.Except(["clock_wrong"])];
+            if (problems is [])
+                return true;
+        }
+
+        return status.Status == NetworkStatusBody.Healthy
+            || (status.Status == NetworkStatusBody.Degraded && problems.Distinct().SequenceEqual(["node_unproven"])
+                && status.Nodes.All(static node => node is { State: NodeStatusBody.Up, FailedProof: null or { Refuted: 0 } }))
+            || (users.HasFilled && problems.All(static problem => problem is "capacity_low" or "running_out"));
+    }
 
     private static bool IsRedundancyGood(NetworkStatusBody status) =>
         status.Outlook!.Single(static row => row.Kind == OutlookBody.Redundancy).Level == OutlookBody.Ok;

@@ -9,7 +9,7 @@ namespace Walrus.Server.Tests.Disks.Simulation;
 /// Applies a series of failures to a real server under load, and follows the manual's recovery procedure after each one. The
 /// <see cref="Auditor"/> checks the outcome. The seed determines the affected disks and the requests, but not thread timing.
 /// </summary>
-internal sealed class DiskSimulation : IAsyncDisposable
+internal sealed partial class DiskSimulation : IAsyncDisposable
 {
     private const string ReplacedFlag = "--disks-were-replaced";
 
@@ -102,6 +102,9 @@ internal sealed class DiskSimulation : IAsyncDisposable
         Accident.OldDataFolderReturns => BringBackOldDataFolderAsync(),
         Accident.DataFolderDeleted => DeleteDataFolderAsync(),
         Accident.DatabaseWentBack => RollBackDatabaseAsync(),
+        Accident.SlowDisk => SlowDownAsync(PickDisks(1)[0]),
+        Accident.DiskReturns => ReturnAsync(PickDisks(1)[0]),
+        Accident.ClockLeaps => LeapAsync(PickDisks(1)[0]),
         Accident.Convert => ConvertAsync(),
         Accident.Crowding => CrowdAsync(percent: _story.Pick(60, 85, 90)),
         _ => PassTimeAsync(),
@@ -335,7 +338,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         if (_story.Pick(true, false))
         {
             _story.Tell("in a crash");
-            await _site.Services.WaitForCopiesAsync(Math.Min(4, _site.Layout.Disks));
+            await _site.Services.WaitForCopiesAsync(WantedCopies);
             _site.Listed.ForEach(static disk => disk.Failing = DiskCalls.Writes);
         }
 
@@ -365,7 +368,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
     private async Task DeleteDataFolderAsync()
     {
         await WaitUntilRecoverableAsync();
-        await _site.Services.WaitForCopiesAsync(Math.Min(4, _site.Layout.Disks));
+        await _site.Services.WaitForCopiesAsync(WantedCopies);
         CancellationToken stopping = _site.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         await _users.RunThroughAsync(async () =>
         {
@@ -386,7 +389,7 @@ internal sealed class DiskSimulation : IAsyncDisposable
         await _auditor.CheckRecoveryAsync();
         await _users.RunAsync();
         await WaitUntilRecoverableAsync();
-        await _site.Services.WaitForCopiesAsync(Math.Min(4, _site.Layout.Disks));
+        await _site.Services.WaitForCopiesAsync(WantedCopies);
         await _site.StopAsync();
         Directory.Delete(names, recursive: true);
         Directory.Move(older, names);

@@ -16,6 +16,15 @@ public sealed class DiskSimulationTests
         DiskSimulation.RunAsync(seed, new Layout(Nodes: 4, Disks: 4), accidents);
 
     [Theory]
+    [InlineData(2, Accident.SlowDisk)]
+    [InlineData(3, Accident.SlowDisk)]
+    [InlineData(1, Accident.DiskReturns)]
+    [InlineData(2, Accident.ClockLeaps)]
+    [InlineData(8, Accident.ClockLeaps)]
+    public Task A_power_failure_loses_nothing_that_the_status_has_promised(int seed, Accident accident) =>
+        DiskSimulation.RunAsync(seed, new Layout(Nodes: 4, Disks: 4), [accident]);
+
+    [Theory]
     [Suite(Suite.Disks)]
     [InlineData(2, 4, 4, Accident.Backup, Accident.ReadOnly, Accident.Backup, Accident.Time)]
     [InlineData(3, 4, 4, Accident.Unplug, Accident.Swap, Accident.Blank)]

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Time;
 using Walrus.Hosting.Process;
 using Walrus.Server.Tests.Recovery;
 
@@ -25,6 +26,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
     {
         (Layout, _diskBytes) = (layout, diskBytes);
         Hardware = new SimulatedDisks(_root.Path) { HangTimeout = TimeSpan.FromSeconds(3) };
+        Power = new PowerSupply(Hardware);
         Listed = [.. Enumerable.Range(0, layout.Disks).Select(_ => AddDisk())];
         Gateway = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{_ports.Gateway}") };
     }
@@ -32,6 +34,10 @@ internal sealed class SimulatedSite : IAsyncDisposable
     public Layout Layout { get; }
 
     public SimulatedDisks Hardware { get; }
+
+    public PowerSupply Power { get; }
+
+    public WallClock Clock { get; } = new();
 
     /// <summary>The disks to pass in <c>--disks</c> at the next startup.</summary>
     public List<SimulatedDisk> Listed { get; }
@@ -78,9 +84,9 @@ internal sealed class SimulatedSite : IAsyncDisposable
     public async Task RestartAsync(params string[] options)
     {
         // Create the network in production mode first. It keeps the production rules when it is restarted in development mode.
-        _server ??= await HostedServer.StartAsync(ListArguments(isDevelopment: false), environment: null, hardware: Hardware);
+        _server ??= await HostedServer.StartAsync(ListArguments(isDevelopment: false), environment: null, time: Clock, hardware: Power);
         await StopAsync();
-        _server = await HostedServer.StartAsync([.. ListArguments(), .. options], environment: null, hardware: Hardware);
+        _server = await HostedServer.StartAsync([.. ListArguments(), .. options], environment: null, time: Clock, hardware: Power);
     }
 
     /// <summary>Restarts the server. Returns its error message if it refuses to start, or null if it starts.</summary>
@@ -106,8 +112,18 @@ internal sealed class SimulatedSite : IAsyncDisposable
     public async Task StopAsync()
     {
         Hardware.ResumeAll();
+        Power.Wake();
         if (_server is not null)
             await _server.DisposeAsync();
+        Power.Reset();
+    }
+
+    /// <summary>Skips the minute for which the server distrusts a clock that has leapt.</summary>
+    public void EndProbationOfClock()
+    {
+        NetworkClock clock = Services.GetRequiredService<NetworkClock>();
+        clock.Machine.Follow();
+        clock.Confirmed.Follow();
     }
 
     public Task BackUpAsync()

@@ -97,16 +97,24 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesAllEncodin
     /// <summary>Stores a large object to be read in ranges. Does nothing if <c>FillAsync</c> has already stored large objects.</summary>
     public Task PutVideoAsync() => HasFilled ? Task.CompletedTask : ArchiveAsync(length: 48 * RangeBytes);
 
+    /// <summary>Stores an object that gets a blob at once.</summary>
+    public Task PutLargeAsync() => RequireAsync(Request.PutLargeObject);
+
+    /// <summary>Stores an object that stays in S3's database for now, so that the ledger does not change.</summary>
+    public Task PutSmallAsync() => RequireAsync(Request.PutSmallObject);
+
+    public async Task TakeSnapshotAsync()
+    {
+        Response response = await SendAsync(HttpMethod.Post, "/_walrus/snapshot", body: null, Hopeless);
+        Assert.True(response.IsSuccess, $"The snapshot has failed: {response}");
+    }
+
     /// <summary>Sends each kind of request once, in random order. Each must succeed, unless the network is out of capacity.</summary>
     /// <param name="isDiskDead">True to skip storing a compact blob over HTTP, because that requires every node.</param>
     public async Task RunAsync(bool isDiskDead = false)
     {
         foreach (Request request in Draw().Where(request => !isDiskDead || request != Request.StoreCompactBlob))
-        {
-            Response response = await SendAsync(request, Hopeless);
-            bool isExpected = response.IsSuccess || await IsSoldOutAsync(response);
-            Assert.True(isExpected, $"{request} has failed although enough disks work: {response}");
-        }
+            await RequireAsync(request);
     }
 
     /// <summary>Sends each kind of request once, in a random order, and injects a failure during one of them.</summary>
@@ -157,7 +165,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesAllEncodin
     private S3Client Connect()
     {
         Dictionary<string, string> s3 = S3Variables;
-        return new(_connections, new(s3["AWS_ENDPOINT_URL"]), s3["AWS_ACCESS_KEY_ID"], s3["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+        return new(_connections, new(s3["AWS_ENDPOINT_URL"]), s3["AWS_ACCESS_KEY_ID"], s3["AWS_SECRET_ACCESS_KEY"], site.Clock);
     }
 
     private async Task<S3BucketBody[]> ListBucketsAsync() => (await Connect().GetStatusAsync(CancellationToken.None)).Buckets;
@@ -167,6 +175,13 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesAllEncodin
         Request[] requests = [.. Enum.GetValues<Request>().Where(request => usesAllEncodings || request < Request.StoreCompactBlob)];
         _random.Shuffle(requests);
         return requests;
+    }
+
+    private async Task RequireAsync(Request request)
+    {
+        Response response = await SendAsync(request, Hopeless);
+        bool isExpected = response.IsSuccess || await IsSoldOutAsync(response);
+        Assert.True(isExpected, $"{request} has failed although enough disks work: {response}");
     }
 
     private async Task<Response> SendAsync(Request request, TimeSpan timeout)
@@ -266,7 +281,7 @@ internal sealed class Workload(SimulatedSite site, int seed, bool usesAllEncodin
         if (path.StartsWith(Blobs, StringComparison.Ordinal))
             return new(method, new Uri(site.Gateway.BaseAddress!, path)) { Content = body is null ? null : new ByteArrayContent(body) };
         Dictionary<string, string> s3 = S3Variables;
-        S3Signer signer = new(new Uri(s3["AWS_ENDPOINT_URL"]), s3["AWS_ACCESS_KEY_ID"], s3["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+        S3Signer signer = new(new Uri(s3["AWS_ENDPOINT_URL"]), s3["AWS_ACCESS_KEY_ID"], s3["AWS_SECRET_ACCESS_KEY"], site.Clock);
         return signer.CreateRequest(method, path, body: body);
     }
 
