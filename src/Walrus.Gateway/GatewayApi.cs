@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Authentication;
@@ -87,8 +88,7 @@ public static class GatewayApi
 
         // Alert only if blob probes are skipped for a while. Probes are rate-limited, and any client can briefly reach the limit with a few
         // requests.
-        Problem skipped = new("probes_skipped") { Grace = TimeSpan.FromSeconds(30) };
-        services.GetService<HealthRegistry>()?.Watch(skipped, budget.FindProblem);
+        services.GetService<HealthRegistry>()?.Watch(Problems.ProbesSkipped, budget.FindProblem);
         ActivatorUtilities.CreateInstance<HoldingEndpoints>(services, probe, budget).Map(routes);
     }
 

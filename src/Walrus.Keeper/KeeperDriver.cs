@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Evm.Chains;
 using Walrus.Grains.Jobs;
 using Walrus.Keeper.Indexing;
@@ -16,7 +17,7 @@ internal sealed class KeeperDriver(KeeperSettings settings, ChainMonitor monitor
     // before and after the network's clock moves.
     public JobOptions Options { get; } = new("keeper_transactions")
     {
-        Problem = KeeperHealth.Failing,
+        Problem = Problems.KeeperFailing,
         StartsAtOnce = true,
         RunsBeforeClockMoves = true,
         RunsAfterClockStep = true,

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 
 namespace Aspire.Hosting;
@@ -55,7 +56,7 @@ internal static class ServerHealth
         foreach (ProcessStatusBody silent in status.Processes.Where(static process => !process.Answers))
             yield return $"{silent.Name} does not respond.";
         // The nodes that are down have been named above.
-        foreach ((string where, string what) in status.ListProblems(omitted: "nodes_down"))
+        foreach ((string where, string what) in status.ListProblems(omitted: Problems.NodesDown))
             yield return status.Processes.Length > 1 ? $"{where}: {what}" : what;
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
 
@@ -157,7 +158,7 @@ internal static class StatusCommand
 
     private static void WriteProblems(TextWriter output, NetworkStatusBody status)
     {
-        IReadOnlyList<(string Where, string What)> problems = status.ListProblems(status.Outlook is null ? null : "running_out");
+        IReadOnlyList<(string Where, string What)> problems = status.ListProblems(status.Outlook is null ? null : Problems.RunningOut);
         string[] warnings = status.Warnings ?? [];
         string[] proofs = [.. DescribeProofs(status)];
         if (problems.Count + warnings.Length + proofs.Length > 0)

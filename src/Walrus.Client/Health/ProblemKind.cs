@@ -57,11 +57,17 @@ internal sealed class ProblemKind(string name, Risk risk)
     /// <summary>What a node cannot do while it has this problem, although it responds. Nodes tell each other about these.</summary>
     public NodeDuties Hinders { get; init; }
 
+    /// <summary>What a table of nodes says about a node that it hinders, if the words of its name would be unclear.</summary>
+    public string? Label { get; init; }
+
     /// <summary>Whether it means that a node is out of service. The timeline lists the consequences under it.</summary>
     public bool IsOutage { get; init; }
 
     /// <summary>The outage of a node or a disk under which the timeline lists this problem as a consequence.</summary>
     public Outage FollowsFrom { get; init; }
+
+    /// <summary>Whether it is the state of a disk. The status and the timeline then describe each affected disk instead.</summary>
+    public bool IsDiskState { get; init; }
 
     /// <summary>Whether the overview shows it in the alert of a troubled disk, if there is one.</summary>
     public bool IsExplainedByDisk { get; init; }

@@ -13,6 +13,7 @@ internal static partial class Problems
         Reporter = "with `--disks`",
         BlocksReadiness = true,
         Hinders = NodeDuties.Uploads | NodeDuties.Reads,
+        IsDiskState = true,
         SuggestsWrongDisks = true,
     };
 
@@ -25,6 +26,7 @@ internal static partial class Problems
         Manual = "run/disks.md#replace-a-failed-disk",
         Reporter = "with `--disks`",
         BlocksReadiness = true,
+        IsDiskState = true,
         SuggestsWrongDisks = true,
     };
 
@@ -38,6 +40,7 @@ internal static partial class Problems
         After = "15 s",
         BlocksReadiness = true,
         Hinders = NodeDuties.Uploads | NodeDuties.Reads,
+        IsDiskState = true,
     };
 
     public static readonly ProblemKind DiskReadOnly = new("disk_read_only", Risk.Unknown)
@@ -48,6 +51,7 @@ internal static partial class Problems
         Remedy = "Repair, replace or empty the disk. It still serves reads.",
         Manual = "run/disks.md#when-a-disk-fills-up-or-fails",
         Reporter = "with `--disks`",
+        IsDiskState = true,
     };
 
     public static readonly ProblemKind DiskFull = new("disk_full", Risk.Unknown)

@@ -12,6 +12,8 @@ internal static partial class Problems
         Remedy = "Bring back any missing disks and nodes. Otherwise those blobs are lost: delete them, or let them expire. "
             + "The log names some, and `walrus s3 verify` lists their objects.",
         Reporter = "node",
+
+        // At the start, the nodes briefly cannot reach each other.
         Grace = TimeSpan.FromSeconds(10),
     };
 
@@ -22,6 +24,8 @@ internal static partial class Problems
         Cause = "So many disks or nodes are down or healing that [compact or balanced blobs](../run/encodings.md) are unreadable, or would "
             + "be without one more.",
         Remedy = "Pause any rollout. Start the nodes that the log names, and let them heal.",
+
+        // Two probes in a row must agree, so that a restart or a single damaged blob does not count.
         Grace = TwoProbes,
         FollowsFrom = Outage.OfAnyNode,
         IsJudgedByOverview = true,
@@ -124,8 +128,12 @@ internal static partial class Problems
             + "rules of that release. Only production networks with several operators, or whose committee orders, report this.",
         Remedy = "Vote for the new rules, as `walrus status` says.",
         Manual = "run/governance.md#adopt-the-rules-for-an-open-network",
+
+        // A starting node responds shortly before its cluster knows about it.
         Grace = TwoProbes,
         Basis = Basis.Ledger,
+
+        // The reason contains the command to run, and reveals only what is on the ledger.
         HasPublicReason = true,
     };
 
@@ -136,6 +144,8 @@ internal static partial class Problems
         Cause = "A disk, the capacity or an account [runs out](../run/monitoring.md#what-runs-out-first) within 28 days, or renewals are "
             + "at risk.",
         Remedy = "Run `walrus status`, which says what runs out, when, and what to do. Blobs expire if their renewals cannot be paid.",
+
+        // This allows a refill or a round of renewals to finish.
         Grace = TimeSpan.FromMinutes(1),
         Basis = Basis.Ledger,
         IsJudgedByOverview = true,

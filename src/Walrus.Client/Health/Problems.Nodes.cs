@@ -32,6 +32,7 @@ internal static partial class Problems
         Manual = "run/cluster.md#replace-a-dead-node",
         Reporter = "node",
         Hinders = NodeDuties.Uploads,
+        Label = "takes no uploads",
         FollowsFrom = Outage.OfItsNode,
     };
 
@@ -89,6 +90,7 @@ internal static partial class Problems
         IsLogged = false,
         BlocksReadiness = true,
         Hinders = NodeDuties.Uploads | NodeDuties.Reads,
+        Label = "has another ledger's data",
     };
 
     public static readonly ProblemKind NodeStalled = new("node_stalled", Risk.Unknown)

@@ -49,6 +49,8 @@ internal static partial class Problems
         Title = new("{subject} has the problem membership_unreadable", "{subject} had the problem membership_unreadable"),
         Cause = "The process cannot read the cluster's membership table.",
         Remedy = "Check the server's connection to PostgreSQL or Redis.",
+
+        // A single failure may only mean that the database server has closed a connection. The table is read every five seconds.
         Grace = TimeSpan.FromSeconds(7.5),
         After = "10 s",
         IsLogged = false,
@@ -84,6 +86,8 @@ internal static partial class Problems
         Cause = "The PEM files have changed and are unusable. The previous certificate stays in use.",
         Remedy = "Correct the PEM files. The previous certificate stays in use.",
         Reporter = "gateway, S3, dashboard",
+
+        // The certificate and key files are not replaced at the same time.
         Grace = TimeSpan.FromSeconds(3),
     };
 

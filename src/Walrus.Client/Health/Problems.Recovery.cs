@@ -22,6 +22,8 @@ internal static partial class Problems
             + "Or that has happened three times in the last minute.",
         Remedy = "Fix the disks or S3's database, as the log says. This ends when the disks have caught up.",
         Reporter = "a single server with three disks",
+
+        // A disk that wakes up should raise no alarm.
         Grace = TimeSpan.FromSeconds(5),
     };
 

@@ -68,6 +68,8 @@ internal static partial class Problems
         Cause = "S3's database is unreachable, belongs to another `buckets.key`, or was written by a newer release.",
         Remedy = "Check the database and its connection string. It holds the objects' names, and the newest small objects.",
         Reporter = "S3",
+
+        // A full disk still serves reads, so only a failed read takes S3 out of service.
         Stops = ListenerRoles.S3,
     };
 
@@ -97,6 +99,8 @@ internal static partial class Problems
         Remedy = "Wait. `walrus status --jobs` shows the progress of `s3_recovery`, or why it fails.",
         Reporter = "S3",
         Stops = ListenerRoles.S3,
+
+        // This is a normal step of a recovery.
         IsLogged = false,
     };
 

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Walrus.Client.Health;
 using Walrus.Client.Text;
 
 namespace Walrus.Client.Json;
@@ -55,6 +56,16 @@ internal sealed record DiskBody(
         string? advice = Folder is null ? Advice : Advice?.Replace(Folder, "its folder", StringComparison.Ordinal);
         return this with { Folder = null, Device = null, Serial = null, Advice = advice.AsSpan().ContainsAny('/', '\\') ? null : advice };
     }
+
+    /// <summary>Returns the problem that the disk's state causes, or null if it causes none.</summary>
+    public ProblemKind? FindProblem() => State switch
+    {
+        Failed => Problems.DiskFailed,
+        Missing => Problems.DiskMissing,
+        Hung => Problems.DiskHung,
+        ReadOnly => Problems.DiskReadOnly,
+        _ => null,
+    };
 
     public string DescribeState(Func<ulong, string> size) => (State == Ok && Rebuild is not null ? "rebuilding" : State)
         + (Rebuild is null ? "" : $", {Rebuild.Percent}% done")

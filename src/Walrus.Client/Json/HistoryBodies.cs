@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Walrus.Client.Health;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
@@ -88,7 +89,7 @@ internal sealed record IncidentBody(
     [OmitNull, Description("The titles of the incidents that followed from it, which are not listed separately.")]
     string[]? Consequences = null)
 {
-    public const string Stopped = "server_stopped", Crashed = "server_crashed", Restored = "restored", Unproven = "node_unproven";
+    public ProblemKind GetKind() => Problems.Get(Problem);
 
     public bool IsOngoing() => EndMs is null;
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
@@ -36,19 +37,19 @@ internal sealed record NetworkStatusBody(
         process.Answers ? Processes.Max(static other => other.Height) - process.Height : null;
 
     /// <summary>Lists the problems of all processes. Identical problems of several processes are listed once.</summary>
-    /// <param name="omitted">The name of a problem to leave out, because the caller displays it separately.</param>
-    public IReadOnlyList<(string Where, string What)> ListProblems(string? omitted = null) =>
+    /// <param name="omitted">A problem to leave out, because the caller displays it separately.</param>
+    public IReadOnlyList<(string Where, string What)> ListProblems(ProblemKind? omitted = null) =>
     [
         .. from process in Processes
            from problem in process.Problems
-           where problem.Name != omitted
+           where problem.Name != omitted?.Name
            group process.Name by process.Describe(problem) into same
            select (string.Join(", ", same), same.Key),
     ];
 
     /// <summary>Returns whether a process of this cluster reports a node's failed proof as its own problem.</summary>
     public bool ReportsFailedProof(string node) =>
-        Processes.Any(process => process.Problems.Any(problem => problem.Name == IncidentBody.Unproven && problem.Node == node));
+        Processes.Any(process => process.Problems.Any(problem => problem.Name == Problems.NodeUnproven.Name && problem.Node == node));
 
     /// <summary>The jobs of all processes, failing ones first.</summary>
     public IEnumerable<(string Process, JobBody Job)> ListJobs() =>
@@ -223,7 +224,7 @@ internal sealed record NodeStatusBody(
     {
         null or [] when State == Up && FailedProof is { IsRepaired: false } => "up (failed proof)",
         null or [] => State,
-        _ when Problems.Contains(NodeHandicaps.DiskFailed) => NodeHandicaps.Describe(Problems),
+        _ when Problems.Contains(Health.Problems.DiskFailed.Name) => NodeHandicaps.Describe(Problems),
         _ => $"{State} ({NodeHandicaps.Describe(Problems)})",
     };
 }
@@ -261,7 +262,7 @@ internal sealed record ProcessStatusBody(
     /// </summary>
     public string Describe(ActiveProblemBody problem)
     {
-        DiskBody[] affected = Array.FindAll(Disks ?? [], disk => disk.State == ProblemWords.FindDiskState(problem.Name));
+        DiskBody[] affected = Array.FindAll(Disks ?? [], disk => disk.FindProblem()?.Name == problem.Name);
         return problem.Reason is null && affected.Length > 0
             ? string.Join(' ', affected.Select(static disk => $"{disk.DescribeTrouble()}. {disk.DescribeRemedy()}"))
             : problem.Describe();
@@ -281,11 +282,8 @@ internal sealed record ActiveProblemBody(
         return Reason is not null ? $"{Name}: {Reason}" : Node is null ? Name : $"{Name} ({Node})";
     }
 
-    /// <summary>
-    /// Returns a copy without the problem's reason. The reason for outdated rules is kept, because it contains the command to run and
-    /// reveals only ledger data.
-    /// </summary>
-    public ActiveProblemBody WithoutSecrets() => Name == "rules_outdated" ? this : this with { Reason = null };
+    /// <summary>Returns a copy without the problem's reason, unless anyone may see that.</summary>
+    public ActiveProblemBody WithoutSecrets() => Problems.Get(Name).HasPublicReason ? this : this with { Reason = null };
 }
 
 /// <summary>The response to <c>GET /v1/ledger/nodes</c>: all registered nodes, and the inputs to the next committee selection.</summary>

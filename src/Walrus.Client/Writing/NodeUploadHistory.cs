@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 
@@ -83,7 +84,7 @@ internal sealed class NodeUploadHistory(StorageNodeClient node, TimeProvider tim
 
             // The node passed an earlier probe and then failed again. Its disk may be dead, so also ask the node for its health report.
             NodeHealth health = await node.GetHealthAsync(detailed: false, CancellationToken.None).ConfigureAwait(false);
-            return !health.Problems.Contains(NodeHandicaps.DiskFailed);
+            return !health.Problems.Contains(Problems.DiskFailed.Name);
         }
         catch (StorageNodeException)
         {

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Walrus.Client.Health;
 using Walrus.Client.Http;
 using Walrus.Client.Text;
 using Walrus.Grains.Health;
@@ -24,9 +25,9 @@ internal sealed partial class OpenIdProvider(
     private const string AccessToken = "walrus.access-token", HasPushed = "walrus.has-pushed";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
-    private static readonly Problem Unreachable = new("sign_in_provider_unreachable");
 
-    public JobOptions Options { get; } = new("sign_in_provider") { Problem = Unreachable, StartsAtOnce = true, MaxBackoffPeriods = 1 };
+    public JobOptions Options { get; } =
+        new("sign_in_provider") { Problem = Problems.SignInProviderUnreachable, StartsAtOnce = true, MaxBackoffPeriods = 1 };
 
     public TimeSpan Period => Timeout;
 

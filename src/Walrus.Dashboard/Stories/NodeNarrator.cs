@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Dashboard.Views;
 using Walrus.Grains.Health;
@@ -61,7 +62,8 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
 
     private IEnumerable<IncidentBody> ListRecorded() => view.Moment.Incidents
         .Where(recorded => recorded.Touches(epoch) && recorded.Concerns(node.Name))
-        .Where(static recorded => recorded.Nodes is not null || recorded.Problem is "node_stopped" or "nodes_down" or "node_rebuilding");
+        .Where(static recorded => recorded.Nodes is not null || recorded.GetKind().IsOutage
+            || recorded.GetKind() == Problems.NodeRebuilding);
 
     private string FormatTime(ulong milliseconds)
     {

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Dashboard.Watching;
 
@@ -22,7 +23,8 @@ internal sealed record Causes(Cause[] All, Notice[] Notices, OutlookBody[] Outlo
     // Further nodes get a line each, so that a large outage does not fill the page.
     private const int MaxNodes = 3;
 
-    private static readonly string[] OfDisks = ["s3_compact_fallback", "node_idle"];
+    private static readonly string[] OfDisks =
+        [.. from kind in Problems.All.Reverse() where kind.IsExplainedByDisk select kind.Name];
 
     public static Causes Of(NetworkView view)
     {

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
@@ -161,9 +162,9 @@ public static class Notices
             yield return new(Level.Warning, "No committee can be chosen for the next epoch: no node has stake.", "epochs");
 
         bool IsShownByDisks(string problem) => moment.TroubledDisks.Any(static entry => entry.Disk.Rebuild is null)
-            && (problem == NodeHandicaps.Disk || ProblemWords.FindDiskState(problem) is not null);
+            && (problem == Problems.NodeDisk.Name || Problems.Get(problem).IsDiskState);
 
-        bool IsShownByNodes(string problem) => problem == "node_idle" && ListShutOut(ledger).Any();
+        bool IsShownByNodes(string problem) => problem == Problems.NodeIdle.Name && ListShutOut(ledger).Any();
 
         static Notice Warn(string text, string link = "epochs") => new(Level.Warning, text, link);
     }

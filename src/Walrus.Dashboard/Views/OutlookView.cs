@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Dashboard.Watching;
 
@@ -7,30 +8,6 @@ namespace Walrus.Dashboard.Views;
 internal static class OutlookView
 {
     private const int MaxOperatorAlerts = 3;
-
-    // While /health reports any of these problems, the data must not be described as safe.
-    private static readonly Dictionary<string, string> Threats = new()
-    {
-        ["blobs_unreadable"] = "Some blobs cannot be read.",
-        ["s3_objects_lost"] = "S3 has lost objects.",
-        ["s3_blobs_overdue"] = "S3's blobs were not renewed in time.",
-        ["s3_funds_low"] = "S3's account is running low.",
-        ["s3_off"] = "S3 is off, so nothing renews its objects.",
-        ["s3_database_down"] = "S3 cannot read its database.",
-        ["s3_database_outdated"] = "S3's database is lost or outdated.",
-        ["s3_maintenance_failing"] = "S3's maintenance is failing.",
-        ["renewals_failing"] = "Renewals of kept blobs are failing.",
-        ["keeper_failing"] = "The keeper is failing.",
-        ["keeper_events_behind"] = "The keeper may not know all its endowments.",
-        ["outlook_failing"] = "The outlook cannot be updated.",
-    };
-
-    // These problems are ignored here, because the overview derives them from newer probes, the outlook or the ledger.
-    private static readonly string[] JudgedElsewhere =
-    [
-        "nodes_down", "nodes_impaired", "no_quorum", "cut_off", "node_stopped", "node_repairs", "node_unproven", "challenge_missed",
-        "running_out", "compact_at_risk", "node_rebuilding",
-    ];
 
     public static Level LevelOf(OutlookBody entry) => entry.Level switch
     {
@@ -56,11 +33,11 @@ internal static class OutlookView
     }
 
     public static IEnumerable<string> ListThreats(NetworkMoment moment) =>
-        from threat in Threats where moment.Problems.Contains(threat.Key) select threat.Value;
+        from kind in moment.Problems.Distinct().Select(Problems.Get) where kind.Risk == Risk.LosesData select kind.Summary!;
 
     /// <summary>Lists the problems that make the status Degraded and are not reported elsewhere on the overview.</summary>
     public static IEnumerable<string> ListOtherProblems(NetworkMoment moment) =>
-        moment.Problems.Except(Threats.Keys).Except(JudgedElsewhere);
+        moment.Problems.Distinct().Where(static name => Problems.Get(name) is { Risk: not Risk.LosesData, IsJudgedByOverview: false });
 
     /// <summary>Returns the headline for a network whose nodes hold their data.</summary>
     public static (Level Level, string Headline) Judge(NetworkMoment moment, bool canWrite)

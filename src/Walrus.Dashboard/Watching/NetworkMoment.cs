@@ -83,7 +83,8 @@ public sealed record NetworkMoment
     /// Whether buckets of this encoding get full blobs for now. While too many disks are out of service, the status reports no room for
     /// them, although uploads continue. A fallback of compact buckets says nothing about balanced ones.
     /// </summary>
-    internal bool IsPaused(EncodingType type) => (type == EncodingType.Compact && Problems.Contains("s3_compact_fallback"))
+    internal bool IsPaused(EncodingType type) =>
+        (type == EncodingType.Compact && Problems.Contains(Client.Health.Problems.S3CompactFallback.Name))
         || (Layout.HasDiskOut && Room is { FullBytes.Value: > 0 } && Room.For(type) is { Value: 0 });
 
     /// <summary>

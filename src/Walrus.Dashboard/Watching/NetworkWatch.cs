@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
@@ -23,7 +24,6 @@ public sealed partial class NetworkWatch(
     : IAsyncDisposable
 {
     private const string Stale = "The dashboard cannot refresh its data. See the server log.";
-    private static readonly Problem Failing = new("dashboard_failing");
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan BetweenProbes = TimeSpan.FromSeconds(2);
@@ -134,7 +134,7 @@ public sealed partial class NetworkWatch(
             _first = NewSignal();
             (_current, _signs, _asking) = (null, null, null);
             Status?.Reset();
-            Board?.Report(Failing, null);
+            Board?.Report(Problems.DashboardFailing, null);
             return false;
         }
     }
@@ -149,13 +149,13 @@ public sealed partial class NetworkWatch(
             {
                 _current = new NetworkView(await TakeAsync(traffic));
                 _first.TrySetResult(_current);
-                Board?.Report(Failing, null);
+                Board?.Report(Problems.DashboardFailing, null);
             }
             catch (Exception ex) when (!_ending.IsCancellationRequested)
             {
                 // The next round may succeed. Until then, keep the last view but remove the parts that are no longer being checked.
                 LogFailure(logger, ex);
-                Board?.Report(Failing, $"The dashboard cannot query the network, and shows stale data: {ex.Message}");
+                Board?.Report(Problems.DashboardFailing, $"The dashboard cannot query the network, and shows stale data: {ex.Message}");
                 if (_current is { } last)
                     _current = new NetworkView(last.Moment with { Nodes = null, Trouble = Stale });
             }
@@ -201,8 +201,8 @@ public sealed partial class NetworkWatch(
             IsStorageServer = HasS3 && HasDisks,
             History = _history,
             Trouble = replica.Trouble,
-            Outdated = Board?.FindReason("catching_up") ?? Board?.FindReason("ledger_unconfirmed"),
-            MissedChallenge = Board?.FindReason("challenge_missed"),
+            Outdated = Board?.FindReason(Problems.CatchingUp) ?? Board?.FindReason(Problems.LedgerUnconfirmed),
+            MissedChallenge = Board?.FindReason(Problems.ChallengeMissed),
             Consensus = Consensus?.Describe(),
         };
     }

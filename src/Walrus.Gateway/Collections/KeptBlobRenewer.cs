@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Blobs.Renewing;
@@ -26,7 +27,7 @@ internal sealed class KeptBlobRenewer(IRenewalLedger ledger, RenewalService rene
 
     public JobOptions Options { get; } = new("kept_renewals")
     {
-        Problem = new Problem("renewals_failing") { Grace = TimeSpan.FromMinutes(1) },
+        Problem = Problems.RenewalsFailing,
         RunsAfterClockStep = true,
     };
 

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Client.Health;
 using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Http;

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Grains.Health;
@@ -14,12 +15,12 @@ internal sealed class DiskHealthMonitor : IJob
     public DiskHealthMonitor(ProcessDisks disks, HealthRegistry registry)
     {
         _disks = disks;
-        Watch(new("disk_missing"), DiskBody.Missing, static disk => $"is missing: {disk.Absence}");
-        Watch(new("disk_failed"), DiskBody.Failed, static disk => $"at {disk.Folder} has failed: {disk.Failure}");
-        Watch(new("disk_read_only"), DiskBody.ReadOnly, static disk => $"at {disk.Folder} serves only reads: {disk.WriteError}");
-        Watch(new("disk_hung"), DiskBody.Hung, static disk =>
+        Watch(Problems.DiskMissing, DiskBody.Missing, static disk => $"is missing: {disk.Absence}");
+        Watch(Problems.DiskFailed, DiskBody.Failed, static disk => $"at {disk.Folder} has failed: {disk.Failure}");
+        Watch(Problems.DiskReadOnly, DiskBody.ReadOnly, static disk => $"at {disk.Folder} serves only reads: {disk.WriteError}");
+        Watch(Problems.DiskHung, DiskBody.Hung, static disk =>
             $"at {disk.Folder} has not responded for {disk.Monitor.LongestWait.TotalSeconds:0} s, so its nodes take no uploads.");
-        registry.Watch(new Problem("disk_full"), ExplainFullDisks);
+        registry.Watch(Problems.DiskFull, ExplainFullDisks);
 
         void Watch(Problem problem, string state, Func<Disk, string> explain) => registry.Watch(problem, () =>
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.S3.Protocol.Endpoints;
@@ -22,8 +23,6 @@ internal sealed partial class EmergencySpace(string[] folders, HealthRegistry he
 
     // Waiting this many checks gives the program that filled the disk time to fail and stop writing.
     private const int FullChecksBeforeRelease = 3;
-
-    private static readonly Problem StaysFull = new("data_disk_stays_full");
 
     private readonly Reserve[] _reserves = Array.ConvertAll(folders, static folder => new Reserve(folder));
 
@@ -54,7 +53,7 @@ internal sealed partial class EmergencySpace(string[] folders, HealthRegistry he
         // Report a disk that is still full after part of its reserve was released. For example, ext4 may keep the freed blocks for root, or
         // the file system may never have allocated them.
         Reserve? useless = Array.Find(_reserves, static reserve => reserve.FullChecks > FullChecksBeforeRelease);
-        health.Report(StaysFull, useless is null ? null : Explain(useless.Folder));
+        health.Report(Problems.DataDiskStaysFull, useless is null ? null : Explain(useless.Folder));
         return Task.FromResult(StepResult.Done);
     }
 

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Client.Health;
 using Walrus.Gateway;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Resuming;

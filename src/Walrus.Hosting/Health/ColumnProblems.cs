@@ -1,4 +1,5 @@
 using Walrus.Client.Committees;
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -16,9 +17,6 @@ internal sealed class ColumnProblems(
     HealthRegistry registry, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own, ProcessReporter self,
     NetworkSurvey survey, FallbackForecast forecast, NeededBlobs needed)
 {
-    // Two probes in a row must agree, so that a restart or a single damaged blob does not count.
-    private static readonly Problem AtRisk = new("compact_at_risk") { Grace = TimeSpan.FromSeconds(16) };
-
     /// <summary>Updates the health report and the forecast from the probes of the members in other processes.</summary>
     public async Task EvaluateAsync(ProbeResult[] others)
     {
@@ -27,7 +25,7 @@ internal sealed class ColumnProblems(
         MemberState[] members = weakest.HasColumns() ? [.. committee.Members.Select(member => Describe(member, others))] : [];
         int accepting = committee.Parameters.Shards - members.Sum(static member => member.AcceptsUploads ? 0 : member.Shards);
         forecast.FallingBack = [.. EncodingSizes.WeakestFirst.Where(type => accepting < committee.Parameters.ShardsToCertify(type))];
-        registry.Report(AtRisk, members is [] ? null : Explain(await MeasureAsync(members, weakest)));
+        registry.Report(Problems.CompactAtRisk, members is [] ? null : Explain(await MeasureAsync(members, weakest)));
     }
 
     /// <summary>Returns a message if failures have left the weakest blobs unable to survive another failure, or else null.</summary>
@@ -61,7 +59,7 @@ internal sealed class ColumnProblems(
         return new MemberState(member.Name, member.Weight, serves)
         {
             Incomplete = member.Shards.Intersect(local.Shards.Repair.Lacking).Count(),
-            Problems = local.DiskFailure is null ? [] : [NodeHandicaps.Disk],
+            Problems = local.DiskFailure is null ? [] : [Problems.NodeDisk.Name],
         };
     }
 }

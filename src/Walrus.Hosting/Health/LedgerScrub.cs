@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Core.Bcs;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
@@ -26,7 +27,6 @@ internal sealed partial class LedgerScrub(
     // errno EIO.
     private const int InputOutputError = 5;
 
-    private static readonly Problem Damaged = new("journal_damaged") { IsLogged = false };
     private static readonly TimeSpan Pause = TimeSpan.FromDays(1);
     private static readonly TimeSpan PauseWhereNothingIsOrdered = TimeSpan.FromMinutes(1);
 
@@ -80,7 +80,7 @@ internal sealed partial class LedgerScrub(
         {
             await _scrub.RunAsync(from, NoteAsync, stopping);
             await NoteAsync(position: 0);
-            registry.Report(Damaged, null);
+            registry.Report(Problems.JournalDamaged, null);
         }
         catch (StorageException exception)
         {
@@ -110,7 +110,7 @@ internal sealed partial class LedgerScrub(
     private void ReportDamage(string damage)
     {
         Log.Damaged(logger, damage);
-        registry.Report(Damaged, $"The ledger's journal is damaged: {damage} Restore it before the next start.");
+        registry.Report(Problems.JournalDamaged, $"The ledger's journal is damaged: {damage} Restore it before the next start.");
     }
 
     private static partial class Log

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
@@ -22,20 +23,9 @@ internal sealed class NetworkProblems(
 {
     private const int NamedNodes = 4;
 
-    // Two consecutive probes must fail, so that a restart or a brief overload is not reported.
-    private static readonly TimeSpan TwoProbes = TimeSpan.FromSeconds(16);
-
     // An idle network makes a block every 30 seconds.
     internal static readonly TimeSpan OldBlock = TimeSpan.FromSeconds(75);
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
-
-    private static readonly Problem NodesDown = new("nodes_down") { Grace = TwoProbes };
-    private static readonly Problem NodesImpaired = new("nodes_impaired") { Grace = TwoProbes };
-    private static readonly Problem NoQuorum = new("no_quorum") { Grace = TwoProbes };
-    private static readonly Problem CutOff = new("cut_off", Stops: ListenerRoles.Gateway | ListenerRoles.S3) { Grace = TwoProbes };
-
-    // The grace period is needed because a starting node responds shortly before its cluster knows about it.
-    private static readonly Problem RulesOutdated = new("rules_outdated") { Grace = TwoProbes };
 
     public JobOptions Options { get; } = new("node_probes");
 
@@ -64,23 +54,23 @@ internal sealed class NetworkProblems(
         string advice = $"No response from {Describe(down)}. Check the network and these nodes.";
         bool servesClients = identity.Roles is not ["node"];
         bool isCutOff = servesClients && reached < toRead;
-        registry.Report(CutOff, isCutOff ? $"{reach}; a read needs {toRead}. {advice}" : null);
-        registry.Report(NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
+        registry.Report(Problems.CutOff, isCutOff ? $"{reach}; a read needs {toRead}. {advice}" : null);
+        registry.Report(Problems.NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
         // Node-only processes do not report this, because they would all duplicate the gateways' report.
         registry.Report(
-            NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null,
+            Problems.NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null,
             [.. down.Select(static result => result.Node.Name)]);
         await columns.EvaluateAsync(results);
     }
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        registry.Watch(new Problem("ledger_behind") { Grace = TimeSpan.FromSeconds(15) }, () => Read(FindOldBlock));
+        registry.Watch(Problems.LedgerBehind, () => Read(FindOldBlock));
         MissedChallenges challenges = new(clock);
-        registry.Watch(new Problem("challenge_missed"), () => replica.Position == 0 || replica.IsBehind ? null : Read(challenges.Explain));
-        registry.Watch(new Problem("epoch_overdue") { Grace = Minute }, () => Read(FindLateEpoch));
-        registry.Watch(new Problem("shards_overdue") { Grace = Minute }, () => Read(FindLateShards));
-        registry.Watch(new Problem("ledger_history") { IsLogged = false }, () => replica.HistoryFailure is { } failure
+        registry.Watch(Problems.ChallengeMissed, () => replica.Position == 0 || replica.IsBehind ? null : Read(challenges.Explain));
+        registry.Watch(Problems.EpochOverdue, () => Read(FindLateEpoch));
+        registry.Watch(Problems.ShardsOverdue, () => Read(FindLateShards));
+        registry.Watch(Problems.LedgerHistory, () => replica.HistoryFailure is { } failure
             ? $"The ledger's events or snapshots cannot be written: {failure} Check the disk of the data folder, and restart."
             : null);
         return Task.CompletedTask;
@@ -118,7 +108,7 @@ internal sealed class NetworkProblems(
         bool isReported = impaired.Length > 0 && (identity.Roles is not ["node"] || replica.OrdersByCommittee);
         string names = string.Join(", ", impaired.Select(static node => $"{node.Name} ({node.Problems})"));
         registry.Report(
-            NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null,
+            Problems.NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null,
             [.. impaired.Select(static node => node.Name)]);
     }
 
@@ -129,7 +119,7 @@ internal sealed class NetworkProblems(
     private void ReportRules(ProbeResult[] results)
     {
         bool hasOthers = replica.IsRefilled || results.Any(result => result.IsReachable && !cluster.Hosts(result.Node.Name));
-        registry.Report(RulesOutdated, hasOthers && !development.IsOn ? replica.Read(OutdatedRules.Explain) : null);
+        registry.Report(Problems.RulesOutdated, hasOthers && !development.IsOn ? replica.Read(OutdatedRules.Explain) : null);
     }
 
     private string? FindOldBlock(LedgerMachine machine)

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
+using Walrus.Client.Health;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Administration;
@@ -28,7 +29,6 @@ internal sealed class ProcessProblems(
     // A gateway's account should have enough funds to store 100 GiB of encoded data for one epoch.
     private const ulong ReserveMiB = 100 << 10;
     private const double NearlySold = 0.9;
-    private static readonly TimeSpan ContactGrace = TimeSpan.FromSeconds(10);
 
     /// <summary>Registers the services that monitor other components and report their problems.</summary>
     public static void Register(IServiceCollection services, ProcessParts parts)
@@ -49,27 +49,25 @@ internal sealed class ProcessProblems(
     public Task StartAsync(CancellationToken cancellationToken)
     {
         ClockWatch clock = services.GetRequiredService<ClockWatch>();
-        registry.Report(
-            new Problem("node_not_started") { IsLogged = false }, parts.Faults.Count > 0 ? string.Join(' ', parts.Faults) : null);
-        registry.Report(new Problem("s3_off"), parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
-        registry.Report(new Problem("s3_refill_off"), parts.Actors.Spending.TreasuryFault);
-        registry.Report(new Problem("ledger_in_memory"), parts.Actors.StateObstacle is { } obstacle
+        registry.Report(Problems.NodeNotStarted, parts.Faults.Count > 0 ? string.Join(' ', parts.Faults) : null);
+        registry.Report(Problems.S3Off, parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
+        registry.Report(Problems.S3RefillOff, parts.Actors.Spending.TreasuryFault);
+        registry.Report(Problems.LedgerInMemory, parts.Actors.StateObstacle is { } obstacle
             ? $"The ledger's state is kept in memory until the next start. {obstacle}"
             : null);
         if (parts.Actors.State is StateFolder state)
-            registry.Watch(new Problem("ledger_disk_full"), state.FindLackOfSpace);
+            registry.Watch(Problems.LedgerDiskFull, state.FindLackOfSpace);
         services.GetService<RebuildMonitor>()?.ReportTo(registry);
         CatchUpProblems.Watch(registry, replica);
-        registry.Watch(new Problem("upgrade_required"), () => replica.RequiredUpgrade);
-        registry.Watch(new Problem("ledger_stalled") { IsLogged = false }, () => replica.RequiredUpgrade is null ? replica.Trouble : null);
-        registry.Watch(new Problem("clock_wrong") { IsLogged = false }, () => clock.Trouble);
+        registry.Watch(Problems.UpgradeRequired, () => replica.RequiredUpgrade);
+        registry.Watch(Problems.LedgerStalled, () => replica.RequiredUpgrade is null ? replica.Trouble : null);
+        registry.Watch(Problems.ClockWrong, () => clock.Trouble);
         if (services.GetService<SnapshotCertifier>() is { } certifier)
-            registry.Watch(new Problem("snapshot_failed"), () => certifier.Failure);
+            registry.Watch(Problems.SnapshotFailed, () => certifier.Failure);
         if (services.GetService<LedgerSources>() is { } sources)
         {
-            registry.Watch(new Problem("ledger_ahead"), () => replica.Copier?.Dates.Trouble);
-            registry.Watch(
-                new Problem("ledger_contact") { Grace = ContactGrace }, () => replica.Copier is null ? null : sources.PartialFailure);
+            registry.Watch(Problems.LedgerAhead, () => replica.Copier?.Dates.Trouble);
+            registry.Watch(Problems.LedgerContact, () => replica.Copier is null ? null : sources.PartialFailure);
         }
 
         if (parts.Gateway is not null)
@@ -105,14 +103,14 @@ internal sealed class ProcessProblems(
         (SpoolSpace spool, GatewayDrain drain) = (services.GetRequiredService<SpoolSpace>(), services.GetRequiredService<GatewayDrain>());
         ReadSettler settler = services.GetRequiredService<ReadSettler>();
         registry.Watch(
-            new Problem("spool_full"),
+            Problems.SpoolFull,
             () => spool.IsDiskFull ? $"The disk of {spool.Folder} is full, so the gateway refuses uploads. Free some space." : null);
         registry.Watch(
-            new Problem("drained", Stops: ListenerRoles.Gateway | ListenerRoles.S3),
+            Problems.Drained,
             () => drain.IsOn ? "An operator has drained this gateway. POST /admin/v1/gateway/resume puts it back into service." : null);
-        registry.Watch(new Problem("gateway_funds"), () => Read(FindLowFunds));
-        registry.Watch(new Problem("capacity_low"), () => Read(FindLowCapacity));
-        registry.Watch(new Problem("reads_unsettled"), () => settler.Failure is { } cause
+        registry.Watch(Problems.GatewayFunds, () => Read(FindLowFunds));
+        registry.Watch(Problems.CapacityLow, () => Read(FindLowCapacity));
+        registry.Watch(Problems.ReadsUnsettled, () => settler.Failure is { } cause
             ? $"The gateway cannot settle paid reads: {cause.TrimEnd('.')}. It keeps trying."
             : null);
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
@@ -27,7 +28,7 @@ internal sealed class RebuildMonitor(
     public void ReportTo(HealthRegistry registry)
     {
         foreach (LocalNode node in nodes.All)
-            registry.Watch(NetworkSurvey.NodeRebuilding with { Node = node.Name }, () => Explain(node));
+            registry.Watch(new Problem(Problems.NodeRebuilding) { Node = node.Name }, () => Explain(node));
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Reading;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Nodes;
@@ -27,7 +28,7 @@ internal sealed class UnreadableProblem : IJob
     public UnreadableProblem(HealthRegistry registry, LocalNodes nodes, NodeHealers healers, BlobRebuilder rebuilder, LedgerReplica replica)
     {
         (_nodes, _healers, _rebuilder, _replica) = (nodes, healers, rebuilder, replica);
-        registry.Watch(NetworkSurvey.BlobsUnreadable, () => replica.Position == 0 ? null : FindUnreadableBlob() ?? FindTooFewShards());
+        registry.Watch(Problems.BlobsUnreadable, () => replica.Position == 0 ? null : FindUnreadableBlob() ?? FindTooFewShards());
     }
 
     public JobOptions Options { get; } = new("unreadable_blobs");

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
@@ -94,7 +95,7 @@ internal sealed class NodeAddresses(
 
     private async Task<bool> TryRegisterAsync(HostedNode hosted, CancellationToken stopping)
     {
-        Problem outdated = new("node_address_outdated") { Node = hosted.Node.Name };
+        Problem outdated = new(Problems.NodeAddressOutdated) { Node = hosted.Node.Name };
         try
         {
             await RegisterAsync(hosted, stopping);

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Grains.Health;
 
@@ -12,8 +13,6 @@ internal sealed class NodeReadiness(
     Func<CancellationToken, Task<ShardStatusSummary>> countShards, HealthRegistry health, Func<bool> waitsToJoin, TimeProvider time)
 {
     public const string Path = "/health/ready";
-
-    private static readonly string[] Blockers = ["disk_failed", "disk_hung", "disk_missing", "node_foreign_data", "node_stalled"];
 
     // Gateways keep avoiding a failed node for a while after it recovers, so report readiness only after this delay. The Helm chart's
     // minReadySeconds is not enough, because Kubernetes ignores it before version 1.34.
@@ -51,8 +50,8 @@ internal sealed class NodeReadiness(
     private async Task<string?> FindObstacleAsync(CancellationToken cancellationToken)
     {
         if (waitsToJoin())
-            return "cluster_not_joined";
-        if (health.Check().FirstOrDefault(static active => Blockers.Contains(active.Problem.Name)) is { } blocker)
+            return Problems.ClusterNotJoined.Name;
+        if (health.Check().FirstOrDefault(static active => active.Problem.Kind.BlocksReadiness) is { } blocker)
             return blocker.Problem.Name;
 
         ShardStatusSummary shards = await countShards(cancellationToken);

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Client.Http;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;

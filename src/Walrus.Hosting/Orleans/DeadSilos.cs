@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 
@@ -18,7 +19,6 @@ internal sealed partial class DeadSilos(
     /// <summary>The number of successors in the address ring that each process monitors, and so the number that may fail at once.</summary>
     private const int Watched = 3;
     private const int RefusalsForDeath = 3;
-    private static readonly Problem PeerUnreachable = new("peer_unreachable") { Grace = TimeSpan.FromSeconds(5) };
 
     /// <summary>How long a suspicion remains valid. This is the same duration that Orleans uses.</summary>
     private static readonly TimeSpan SuspicionLife = TimeSpan.FromMinutes(2);
@@ -79,7 +79,7 @@ internal sealed partial class DeadSilos(
         _silent = silent;
         string peers = string.Join(", ", silent.Select(static silo => silo.Endpoint));
         string reason = $"No response from the cluster's processes at {peers}. Check the network.";
-        health.Report(PeerUnreachable, silent.Length == 0 ? null : reason);
+        health.Report(Problems.PeerUnreachable, silent.Length == 0 ? null : reason);
         // This process may be the disconnected one. It may hold the journal's lock, so it must soon learn whether it was declared dead.
         if (silent.Length > 0)
             membership.Refresh().AsTask().Ignore();

@@ -1,4 +1,5 @@
 using System.Net;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 
 namespace Walrus.Hosting;
@@ -12,7 +13,6 @@ internal sealed class JoinGate(
     IMembershipTable table, ILocalSiloDetails self, HealthRegistry health, TimeProvider time, Func<CancellationToken, Task> beforeWait)
     : ILifecycleParticipant<ISiloLifecycle>
 {
-    private static readonly Problem NotJoined = new("cluster_not_joined");
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     // Members write a heartbeat to the table every five seconds. A member that stopped doing so is gone, and Orleans removes it when this
@@ -36,13 +36,13 @@ internal sealed class JoinGate(
         string? obstacle = await FindObstacleAsync(cancellationToken);
         if (obstacle is null)
             return;
-        health.Report(NotJoined, obstacle);
+        health.Report(Problems.ClusterNotJoined, obstacle);
         await beforeWait(cancellationToken);
         while (obstacle is not null)
         {
             await Task.Delay(Pause, time, cancellationToken);
             obstacle = await FindObstacleAsync(cancellationToken);
-            health.Report(NotJoined, obstacle);
+            health.Report(Problems.ClusterNotJoined, obstacle);
         }
     }
 

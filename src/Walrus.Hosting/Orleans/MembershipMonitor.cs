@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
@@ -16,9 +17,6 @@ internal sealed partial class MembershipMonitor(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    // A single failure may only mean that the database server has closed a connection.
-    private static readonly Problem Unreadable = new("membership_unreadable") { Grace = 1.5 * Interval, IsLogged = false };
-
     // The ledger writes a block within 30 seconds, and reports the outage itself if it uses the same database.
     private const int FailuresToSay = 7;
 
@@ -26,7 +24,7 @@ internal sealed partial class MembershipMonitor(
     private int _failures;
 
     public JobOptions Options { get; } =
-        new("membership") { Problem = Unreadable, NeedsLedger = false, StartsAtOnce = true, MaxBackoffPeriods = 1 };
+        new("membership") { Problem = Problems.MembershipUnreadable, NeedsLedger = false, StartsAtOnce = true, MaxBackoffPeriods = 1 };
 
     public TimeSpan Period => Interval;
 

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 using Orleans.Configuration;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Hosting.Options;
@@ -68,8 +69,6 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
 /// <summary>Checks at startup, and then every 30 seconds, that PostgreSQL allows enough connections for all processes.</summary>
 internal sealed class ConnectionBudget(PostgresConnections connections, HealthRegistry health) : IJob
 {
-    private static readonly Problem Shortage = new("database_connections");
-
     public JobOptions Options { get; } = new("database_connections") { NeedsLedger = false, StartsAtOnce = true };
 
     public TimeSpan Period => TimeSpan.FromSeconds(30);
@@ -80,7 +79,7 @@ internal sealed class ConnectionBudget(PostgresConnections connections, HealthRe
         try
         {
             string?[] shortages = await Task.WhenAll(pools.Select(static pool => pool.FindShortageAsync())).WaitAsync(cancellationToken);
-            health.Report(Shortage, shortages.FirstOrDefault(static shortage => shortage is not null));
+            health.Report(Problems.DatabaseConnections, shortages.FirstOrDefault(static shortage => shortage is not null));
         }
         catch (NpgsqlException)
         {

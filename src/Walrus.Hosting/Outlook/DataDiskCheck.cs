@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Hosting.Disks;
@@ -17,8 +18,6 @@ internal sealed class DataDiskCheck(DiskUser[][] disks, HealthRegistry registry)
     // Write a whole block, because a file system may store a smaller file in its inode without allocating space.
     private const int TestBytes = 4096;
 
-    private static readonly Problem Full = new("data_disk_full");
-
     public JobOptions Options { get; } = new("data_disk_check") { NeedsLedger = false, StartsAtOnce = true, MaxBackoffPeriods = 1 };
 
     public TimeSpan Period => TimeSpan.FromSeconds(5);
@@ -30,7 +29,7 @@ internal sealed class DataDiskCheck(DiskUser[][] disks, HealthRegistry registry)
     public Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         string[] reasons = [.. disks.Select(Explain).OfType<string>()];
-        registry.Report(Full, reasons is [] ? null : string.Join(' ', reasons));
+        registry.Report(Problems.DataDiskFull, reasons is [] ? null : string.Join(' ', reasons));
         return Task.FromResult(StepResult.Done);
     }
 

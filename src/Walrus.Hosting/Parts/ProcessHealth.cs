@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.ServiceDefaults;
 
@@ -37,7 +38,8 @@ internal sealed class ProcessHealth(HealthRegistry registry, ListenerRoles role)
         if (problems.Count == 0)
             return HealthCheckResult.Healthy();
 
-        HealthStatus status = problems.Any(active => active.Problem.Stops.HasFlag(role)) ? HealthStatus.Unhealthy : HealthStatus.Degraded;
+        bool isStopped = problems.Any(active => active.Problem.Kind.Stops.HasFlag(role));
+        HealthStatus status = isStopped ? HealthStatus.Unhealthy : HealthStatus.Degraded;
         string reasons = string.Join('\n', problems.Select(static active => $"{active.Problem.Name}: {active.Reason}"));
         string names = string.Join('\n', problems.Select(static active => active.Problem.Name).Distinct());
         return new HealthCheckResult(

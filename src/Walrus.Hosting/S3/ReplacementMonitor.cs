@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
@@ -27,7 +28,7 @@ internal sealed class ReplacementMonitor : IJob
         string reason = "Disks were replaced, so S3 packs, merges and converts nothing until the nodes have recovered every blob. "
             + "If the earlier disks still exist, list both sets in --disks. "
             + $"If they are lost for good, confirm that by deleting the file {note.Path}.";
-        registry.Watch(MovePause.DisksReplaced, () => _isPaused ? reason : null);
+        registry.Watch(Problems.DisksReplaced, () => _isPaused ? reason : null);
     }
 
     public JobOptions Options { get; } = new("replaced_disks");

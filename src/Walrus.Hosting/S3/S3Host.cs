@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry.Metrics;
+using Walrus.Client.Health;
 using Walrus.Core.Buffers;
 using Walrus.Core.Files;
 using Walrus.Gateway.Development;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Hosting.Options;
@@ -11,18 +12,13 @@ internal sealed class CertificateMonitor(ListenerTls tls, HealthRegistry health,
 {
     private static readonly TimeSpan MaxNotice = TimeSpan.FromDays(14);
 
-    // A grace period is needed, because the certificate and key files are not replaced at the same time.
-    private static readonly Problem ReloadFailed = new("certificate_reload_failed") { Grace = TimeSpan.FromSeconds(3) };
-    private static readonly Problem Expiring = new("certificate_expiring");
-    private static readonly Problem Expired = new("certificate_expired");
-
     public JobOptions Options { get; } = new("tls_certificate") { NeedsLedger = false, StartsAtOnce = true };
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
     public void Check()
     {
-        health.Report(ReloadFailed, Reload());
+        health.Report(Problems.CertificateReloadFailed, Reload());
 
         X509Certificate2 certificate = tls.Certificate;
         TimeSpan left = certificate.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime;
@@ -30,8 +26,8 @@ internal sealed class CertificateMonitor(ListenerTls tls, HealthRegistry health,
         TimeSpan sixth = (certificate.NotAfter - certificate.NotBefore) / 6;
         bool isExpired = left < TimeSpan.Zero, isDue = !isExpired && left < sixth && left < MaxNotice;
         string when = $"on {PemCertificate.Show(certificate.NotAfter)}. Renew {tls.Files.Certificate}; the server reloads it by itself.";
-        health.Report(Expiring, isDue ? $"The TLS certificate expires {when}" : null);
-        health.Report(Expired, isExpired ? $"The TLS certificate expired {when}" : null);
+        health.Report(Problems.CertificateExpiring, isDue ? $"The TLS certificate expires {when}" : null);
+        health.Report(Problems.CertificateExpired, isExpired ? $"The TLS certificate expired {when}" : null);
     }
 
     public Task<StepResult> StepAsync(CancellationToken cancellationToken)

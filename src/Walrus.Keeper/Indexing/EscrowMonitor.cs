@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Grains.Health;
@@ -18,7 +19,7 @@ internal sealed class EscrowMonitor(
     // Any client can trigger an early poll, so early polls are limited to one per ten regular polls, with a maximum burst size.
     private const double EarlyRoundsSaved = 30, EarlyRoundsEarned = 0.1;
 
-    private readonly Problem _behind = new("keeper_events_behind") { Grace = 3 * settings.Timeout };
+    private readonly Problem _behind = new(Problems.KeeperEventsBehind) { Grace = 3 * settings.Timeout };
     private readonly EscrowContract _escrow = new(chain, settings.Escrow);
     private readonly SemaphoreSlim _stateLock = new(1, 1);
     private double _earlyRounds = EarlyRoundsSaved;

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Evm.Chains;
 using Walrus.Gateway;
 using Walrus.Grains.Health;
@@ -16,15 +17,7 @@ internal sealed class KeeperHealth(
 
     private const int EndowmentsNamed = 5;
 
-    private readonly Problem _unreachable = new("keeper_chain_unreachable") { Grace = 3 * settings.Timeout };
-
-    private static readonly Problem NoGas = new("keeper_gas_low");
-    private static readonly Problem NoWal = new("keeper_wal_low");
-    private static readonly Problem Stranded = new("keeper_credit_ending");
-    private static readonly Problem Expiring = new("light_client_expiring");
-    private static readonly Problem Frozen = new("light_client_frozen");
-
-    public static readonly Problem Failing = new("keeper_failing") { Grace = TimeSpan.FromMinutes(1) };
+    private readonly Problem _unreachable = new(Problems.KeeperChainUnreachable) { Grace = 3 * settings.Timeout };
 
     public KeeperReport Report { get; private set; } = new(chain.Name, settings.Key.Address, settings.Escrow);
 
@@ -32,7 +25,7 @@ internal sealed class KeeperHealth(
 
     public string? StoreFailure { get; set; }
 
-    /// <summary>The reason for <see cref="Failing"/> as of the last update, or null if there is none.</summary>
+    /// <summary>The reason for <see cref="Problems.KeeperFailing"/> as of the last update, or null if there is none.</summary>
     public string? Failure { get; private set; }
 
     /// <summary>Whether the network and chain clocks differed at the last update. Reading the chain again may resolve this.</summary>
@@ -58,10 +51,10 @@ internal sealed class KeeperHealth(
 
         BigInteger needed = orders.Select(static plan => plan.Job).Concat(endowments.Select(static plan => plan.Job))
             .Select(static job => job?.Cost ?? 0).Append(market.CostOfStoring(market.SizeOf(0), 1, market.Keeping.MaxEpochsAhead)).Max();
-        registry.Report(NoWal, settings.Prices.Tokens.Length > 0 && market.Funds < needed
+        registry.Report(Problems.KeeperWalLow, settings.Prices.Tokens.Length > 0 && market.Funds < needed
             ? $"The account {gateway.Account.Address} has {market.Funds} FROST, and the keeper needs {needed}. Send WAL to it."
             : null);
-        registry.Report(NoGas, view.Balance < GasReserve * market.GasCost
+        registry.Report(Problems.KeeperGasLow, view.Balance < GasReserve * market.GasCost
             ? $"The account {settings.Key.Address} has {view.Balance} wei, which pays for under {GasReserve} transactions. Fund it."
             : null);
         JudgeLightClient(view, market);
@@ -84,7 +77,7 @@ internal sealed class KeeperHealth(
                orderby endowment.LastsUntil
                select endowment.Id,
         ];
-        registry.Report(Stranded, ending.Length > 0
+        registry.Report(Problems.KeeperCreditEnding, ending.Length > 0
             ? $"Endowments will end with money left, because their rates do not cover today's gas: {ending.Length} in all, "
                 + $"starting with number {string.Join(", ", ending.Take(EndowmentsNamed))}. `walrus status` shows the dates."
             : null);
@@ -95,8 +88,10 @@ internal sealed class KeeperHealth(
     {
         ulong left = view.Client.TrustedUntil - Math.Min(view.Client.TrustedUntil, market.Now);
         string name = $"The light client {view.Deployment.LightClient.Address}";
-        registry.Report(Frozen, view.Client.IsFrozen ? $"{name} is frozen for good. Deploy a new one with `walrus evm deploy`." : null);
-        registry.Report(Expiring, !view.Client.IsFrozen && left < view.Deployment.Terms.TrustingPeriod / 3
+        registry.Report(Problems.LightClientFrozen, view.Client.IsFrozen
+            ? $"{name} is frozen for good. Deploy a new one with `walrus evm deploy`."
+            : null);
+        registry.Report(Problems.LightClientExpiring, !view.Client.IsFrozen && left < view.Deployment.Terms.TrustingPeriod / 3
             ? $"{name} freezes in {left} s unless it is refreshed. {RoundFailure}".TrimEnd()
             : null);
     }

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Grains.Health;
@@ -11,8 +12,6 @@ namespace Walrus.Keeper.Watching;
 /// </summary>
 internal sealed class ServerCheck(Chain chain, KeeperSettings settings, HealthRegistry health) : IJob
 {
-    private static readonly Problem Unsupported = new("keeper_chain_unsupported");
-
     public JobOptions Options { get; } =
         new("keeper_server_check") { StartsAtOnce = true, NeedsLedger = false, MaxBackoffPeriods = 20, IsReportedElsewhere = true };
 
@@ -26,7 +25,7 @@ internal sealed class ServerCheck(Chain chain, KeeperSettings settings, HealthRe
             await chain.GetIdAsync(cancellationToken);
             List<string> missing = await FindMissingAsync(cancellationToken);
             string? reason = missing is [] ? null : string.Join(' ', missing);
-            health.Report(Unsupported, reason);
+            health.Report(Problems.KeeperChainUnsupported, reason);
             return reason is null ? StepResult.Finished : StepResult.FailedIf(reason);
         }
         catch (ChainException exception)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
@@ -49,31 +50,31 @@ internal sealed partial class NodeProblems(
 
     private void Watch(LocalNode node)
     {
-        Watch(new("node_stopped"), () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
-        Watch(new("node_disk"), () => FindUploadProblem(node));
-        Watch(new("node_index") { Grace = TimeSpan.FromMinutes(1) }, () => FindIndexProblem(node) is { } problem
+        Watch(Problems.NodeStopped, () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
+        Watch(Problems.NodeDisk, () => FindUploadProblem(node));
+        Watch(Problems.NodeIndex, () => FindIndexProblem(node) is { } problem
             ? $"has a problem with an index. {problem}"
             : null);
-        Watch(new("node_read_errors"), () => FindReadProblem(node) is { } problem
+        Watch(Problems.NodeReadErrors, () => FindReadProblem(node) is { } problem
             ? $"cannot read many of its slivers, and heals them from other nodes. {problem} Replace that disk."
             : null);
-        Watch(new("node_stalled") { Grace = TimeSpan.FromSeconds(15) }, () => node.FollowingFailure is { } cause
+        Watch(Problems.NodeStalled, () => node.FollowingFailure is { } cause
             ? $"does not follow the ledger: {cause.TrimEnd('.')}. It keeps trying."
             : null);
-        Watch(new("node_key"), () => node.KeyFailure is { } cause
+        Watch(Problems.NodeKey, () => node.KeyFailure is { } cause
             ? $"cannot read its new key, and will stop signing when that takes effect: {cause}"
             : null);
-        Watch(new("node_foreign_data") { IsLogged = false }, () => node.HasForeignSlivers
+        Watch(Problems.NodeForeignData, () => node.HasForeignSlivers
             ? "holds the slivers of another ledger, so it is idle. Start it with the right ledger or folder."
             : null);
-        Watch(new("node_repairs") { Grace = TimeSpan.FromHours(1) }, () => healers.For(node).Backlog is > 0 and var blobs
+        Watch(Problems.NodeRepairs, () => healers.For(node).Backlog is > 0 and var blobs
             ? $"has lacked parts of blobs for an hour ({blobs} now). If `walrus status` shows no progress, check its network."
             : null);
-        Watch(new("node_idle") { Grace = TimeSpan.FromMinutes(1) }, () => replica.Read(machine => FindIdleness(machine, node)));
-        Watch(new("node_funds"), () => replica.Read(machine => machine.FindAccount(node.Account.Address)) is { Balance: 0 }
+        Watch(Problems.NodeIdle, () => replica.Read(machine => FindIdleness(machine, node)));
+        Watch(Problems.NodeFunds, () => replica.Read(machine => machine.FindAccount(node.Account.Address)) is { Balance: 0 }
             ? $"cannot send all its transactions, as its account is empty: walrus send-wal --to {node.Account.Address} --amount 1"
             : null);
-        Watch(new("node_unproven"), () => replica.Read(machine => proofs.Find(machine, node.Name)) is { IsRepaired: false } proof
+        Watch(Problems.NodeUnproven, () => replica.Read(machine => proofs.Find(machine, node.Name)) is { IsRepaired: false } proof
             ? $"{proof.Describe()} {proof.Advise(node.Name, isOwn: true)}"
             : null);
 

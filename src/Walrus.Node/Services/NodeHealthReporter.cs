@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
@@ -49,21 +50,21 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
     private IEnumerable<string> FindProblems()
     {
         if (replica.IsBehind)
-            yield return NodeHandicaps.CatchingUp;
+            yield return Problems.CatchingUp.Name;
 
         // With a single orderer, all nodes share its journal, and the status reports that journal separately.
         if (replica.IsRefilled && replica.JournalTrouble is not null)
-            yield return NodeHandicaps.Stalled;
+            yield return Problems.LedgerStalled.Name;
         if (replica.Contact is { } contact && contact.FindVoter(node) is not { CanVote: true })
-            yield return NodeHandicaps.NotVoting;
+            yield return Problems.NotVoting.Name;
         if (node.DiskFailure is not null)
-            yield return NodeHandicaps.Disk;
+            yield return Problems.NodeDisk.Name;
         if (node.IsDiskHung)
-            yield return NodeHandicaps.DiskHung;
+            yield return Problems.DiskHung.Name;
         if (node.Store is ILocalStore { Failure: not null } or MultiDiskStore { Disks.InService: [] })
-            yield return NodeHandicaps.DiskFailed;
+            yield return Problems.DiskFailed.Name;
         if (node.HasForeignSlivers)
-            yield return NodeHandicaps.ForeignData;
+            yield return Problems.NodeForeignData.Name;
     }
 
     private static ShardHealth Describe(ShardReport shard) => new(shard.Shard, shard.Status switch

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.Extensions.Hosting;
+using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
@@ -70,7 +71,7 @@ internal sealed class FeeLimit(SpendingDependencies parts, LedgerReplica replica
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        health.Watch(new Problem("fees_high"), Explain);
+        health.Watch(Problems.FeesHigh, Explain);
         if (await parts.FeeBookmark.ReadAsync(cancellationToken) is { } note)
             Budget.FullAt = _saved = DateTimeOffset.FromUnixTimeMilliseconds(BinaryPrimitives.ReadInt64LittleEndian(note.Span));
     }

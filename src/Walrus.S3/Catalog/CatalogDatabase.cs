@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -15,10 +16,6 @@ internal sealed class CatalogDatabase(
     ISqlEngine engine, UpgradeGate gate, S3Setup setup, LedgerFounding founding, NetworkClock clock, HealthRegistry health)
 {
     private const int MaxWritesPerCommit = 60;
-
-    // A full disk still serves reads, so only a failed read takes the gateway out of service.
-    private static readonly Problem Unreadable = new("s3_database_down", Stops: ListenerRoles.S3);
-    private static readonly Problem Unwritable = new("s3_database_read_only");
 
     private readonly string _owner = $"account {setup.Key.Account.Address} of network {NetworkId.Of(founding.Genesis)}";
     private readonly SilenceMonitor _silence = new(engine, clock.Underlying);
@@ -146,7 +143,7 @@ internal sealed class CatalogDatabase(
         catch (SilentDatabaseException exception)
         {
             pending.Done.TrySetCanceled(CancellationToken.None);
-            throw RecordFailure(Unreadable, exception);
+            throw RecordFailure(Problems.S3DatabaseDown, exception);
         }
     }
 
@@ -157,12 +154,12 @@ internal sealed class CatalogDatabase(
             await _silence.RequireAnswerAsync();
             Task<T> reading = RunAsync();
             await _silence.WaitAsync(reading);
-            health.Report(Unreadable, null);
+            health.Report(Problems.S3DatabaseDown, null);
             return await reading;
         }
         catch (DbException exception)
         {
-            throw RecordFailure(Unreadable, exception);
+            throw RecordFailure(Problems.S3DatabaseDown, exception);
         }
 
         async Task<T> RunAsync()
@@ -208,7 +205,9 @@ internal sealed class CatalogDatabase(
             catch (Exception exception)
             {
                 // Fail the later batches too, because each would wait for the same timeout.
-                Exception answer = exception is DbException database ? RecordFailure(Unwritable, database) : exception;
+                Exception answer = exception is DbException database
+                    ? RecordFailure(Problems.S3DatabaseReadOnly, database)
+                    : exception;
                 Array.ForEach(writes, write => write.Done.TrySetException(answer));
             }
 
@@ -243,7 +242,7 @@ internal sealed class CatalogDatabase(
         // Always write a row, so that the commit waits for a standby. Even unchanged results may depend on an unconfirmed commit.
         db.Execute("UPDATE state SET last_id = $1", db.LastId);
         await db.CommitAsync();
-        health.Report(Unwritable, null);
+        health.Report(Problems.S3DatabaseReadOnly, null);
         if (savesCalendar)
             _calendarSavedAt = clock.GetTimestamp();
 
@@ -325,19 +324,19 @@ internal sealed class CatalogDatabase(
         }
         catch (S3Exception exception)
         {
-            health.Report(Unreadable, exception.Message);
+            health.Report(Problems.S3DatabaseDown, exception.Message);
             throw;
         }
     }
 
-    private S3Exception RecordFailure(Problem problem, DbException failure)
+    private S3Exception RecordFailure(ProblemKind problem, DbException failure)
     {
         lock (_lock)
             _opening = _opening?.IsCompleted == false ? _opening : null;
         Interlocked.Increment(ref _failures);
-        if (problem == Unreadable)
-            health.Report(Unwritable, null);
-        string requests = problem == Unreadable ? "all requests" : "writes";
+        if (problem == Problems.S3DatabaseDown)
+            health.Report(Problems.S3DatabaseReadOnly, null);
+        string requests = problem == Problems.S3DatabaseDown ? "all requests" : "writes";
         health.Report(problem, $"The S3 database failed, so {requests} get 503: {failure.Message}");
         return S3Exception.SlowDown("The database of names is not available; the server's log has the cause.");
     }

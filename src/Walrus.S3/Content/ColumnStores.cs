@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Client.Health;
 using Walrus.Core.Encoding;
 using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Publishing;
@@ -18,7 +19,6 @@ internal sealed class ColumnStores(
     HealthRegistry health, NetworkClock clock)
 {
     private static readonly BucketEncoding[] Encodings = [BucketEncoding.Balanced, BucketEncoding.Compact];
-    private static readonly Problem FallingBack = new("s3_compact_fallback");
 
     // The restart of a node is not reported. A failed store is remembered until maintenance has retried it.
     private static readonly TimeSpan ReportDelay = TimeSpan.FromMinutes(1), FailureMemory = TimeSpan.FromMinutes(20);
@@ -99,7 +99,7 @@ internal sealed class ColumnStores(
                 reports.Add(Describe(encoding, outage));
         }
 
-        health.Report(FallingBack, reports is [] ? null : string.Join(' ', reports));
+        health.Report(Problems.S3CompactFallback, reports is [] ? null : string.Join(' ', reports));
     }
 
     private static string Describe(BucketEncoding encoding, Outage outage)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Walrus.Client.Health;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
@@ -11,7 +12,6 @@ namespace Walrus.S3.Maintenance;
 internal sealed class BlobExpiryOutlook(LedgerReplica replica, HealthRegistry health) : IOutlookSource
 {
     private static readonly OutlookEntry Blank = new(OutlookKind.Renewals, "s3_blobs", "Renewals of S3's blobs", "") { LosesData = true };
-    private static readonly Problem Overdue = new("s3_blobs_overdue");
 
     private volatile OutlookEntry? _entry;
 
@@ -37,7 +37,9 @@ internal sealed class BlobExpiryOutlook(LedgerReplica replica, HealthRegistry he
     private void Publish(OutlookEntry? entry)
     {
         _entry = entry;
-        health.Report(Overdue, entry is { IsAtRisk: true } ? $"S3's blobs were not renewed in time. {entry.State} {entry.Remedy}" : null);
+        health.Report(Problems.S3BlobsOverdue, entry is { IsAtRisk: true }
+            ? $"S3's blobs were not renewed in time. {entry.State} {entry.Remedy}"
+            : null);
     }
 
     private OutlookEntry? Describe(AccountSurvey survey, string situation, string remedy)

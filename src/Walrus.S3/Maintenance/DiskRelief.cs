@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Writing;
 using Walrus.Core.Parameters;
@@ -34,8 +35,6 @@ internal sealed class DiskRelief(
     CommitteeProbe probe, LedgerReplica replica, HealthRegistry health, NetworkClock clock, StoreBudget budget,
     ISliverDisks? sliverDisks = null)
 {
-    private static readonly Problem Full = new("s3_disks_full");
-
     // Attempts are spaced out, because each snapshot pays for a registration even if it fails.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30), MaxCatchUpPause = TimeSpan.FromMinutes(16);
 
@@ -62,7 +61,7 @@ internal sealed class DiskRelief(
             return 0;
 
         _owesSnapshot = !await TrySnapshotAsync(cancellationToken);
-        health.Report(Full, !_owesSnapshot ? null
+        health.Report(Problems.S3DisksFull, !_owesSnapshot ? null
             : "Full disks leave no room for a snapshot of the S3 database, so the space of deleted objects is freed without one. "
             + "A restore would list those objects as lost, and would miss newer ones. Delete more, or free some space.");
         PlanCatchUp(hasFailed: _owesSnapshot && !needsRoom);
@@ -72,7 +71,7 @@ internal sealed class DiskRelief(
     }
 
     /// <summary>Clears the health problem in this process, because another process takes over the work.</summary>
-    public void HandOver() => health.Report(Full, null);
+    public void HandOver() => health.Report(Problems.S3DisksFull, null);
 
     public static bool IsDiskFull(NodeUploadResult node) =>
         node.Failure is StorageNodeRefusedException { Envelope: { } envelope } && StorageNodeReasons.SaysDiskFull(envelope);
@@ -107,7 +106,7 @@ internal sealed class DiskRelief(
     private bool IsSharedSpoolFull() => spool.IsDiskFull && sliverDisks?.ShareSpaceWith(spool.Folder) == true;
 
     private bool MayLackSpace() => budget.AreDisksFull || IsSharedSpoolFull()
-        || health.FindReason(NodeHandicaps.Disk) is not null || health.FindReason("nodes_impaired") is not null;
+        || health.FindReason(Problems.NodeDisk) is not null || health.FindReason(Problems.NodesImpaired) is not null;
 
     /// <summary>Whether too few nodes accept uploads, and at least one of them because of its disk.</summary>
     private async Task<bool> AreNodesBlockedAsync(CancellationToken cancellationToken)
@@ -115,7 +114,7 @@ internal sealed class DiskRelief(
         (Committee committee, int shards) = replica.Read(static machine => (machine.CurrentCommittee, (int)machine.Genesis.Shards));
         ProbeResult[] nodes = await probe.QueryAsync(_ => committee.Members.Select(static member => member.Node), cancellationToken);
         ProbeResult[] responding = Array.FindAll(nodes, static node => node.Health is not null);
-        ProbeResult[] writable = Array.FindAll(responding, static node => !node.Health!.Problems.Contains(NodeHandicaps.Disk));
+        ProbeResult[] writable = Array.FindAll(responding, static node => !node.Health!.Problems.Contains(Problems.NodeDisk.Name));
         int weight = writable.Sum(node => committee.Find(node.Node.Id)!.Weight);
         return writable.Length < responding.Length && !ShardWeights.IsQuorum(weight, shards);
     }

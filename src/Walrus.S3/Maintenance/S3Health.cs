@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
@@ -16,9 +17,6 @@ internal sealed partial class S3Health(
     HealthRegistry registry, S3Outlook outlook, AccountRefill refill, BlobRewriter rewriter, BucketMonitor buckets,
     KeyMonitor keys, ILogger<S3Health> logger)
 {
-    private static readonly Problem Lost = new("s3_objects_lost"), LowFunds = new("s3_funds_low"), Full = new("s3_network_full");
-    private static readonly Problem Failing = new("s3_maintenance_failing");
-
     // The warning starts two weeks before uploads are rejected.
     private static readonly TimeSpan FundsWarning = 2 * StoreBudget.FundedTime;
 
@@ -60,11 +58,11 @@ internal sealed partial class S3Health(
 
         double funded = account.EpochsCovered(usage.Units) ?? double.PositiveInfinity;
         metrics.RecordAccount(funded, account.EpochDuration, unsaved, usage.PendingFiles);
-        registry.Report(Lost, await DescribeLossAsync(usage.LostBlobs));
-        registry.Report(LowFunds, !lacksFunds ? null
+        registry.Report(Problems.S3ObjectsLost, await DescribeLossAsync(usage.LostBlobs));
+        registry.Report(Problems.S3FundsLow, !lacksFunds ? null
             : $"The S3 account cannot keep its objects for {FundsWarning.Days} more days, and stores stop at "
             + $"{StoreBudget.FundedTime.Days}. {refill.Obstacle} Fund it: {account.FundingCommand}".TrimStart());
-        registry.Report(Full, isInUse ? await DescribeFullNetworkAsync() : null);
+        registry.Report(Problems.S3NetworkFull, isInUse ? await DescribeFullNetworkAsync() : null);
         await keys.MeasureAsync();
     }
 
@@ -90,7 +88,8 @@ internal sealed partial class S3Health(
     }
 
     private void ReportFailures() => registry.Report(
-        Failing, _failures.Select(static failure => $"The S3 task '{failure.Key.Task}' failed and will be retried: {failure.Value}")
+        Problems.S3MaintenanceFailing,
+        _failures.Select(static failure => $"The S3 task '{failure.Key.Task}' failed and will be retried: {failure.Value}")
             .FirstOrDefault());
 
     private async Task<(SnapshotState, TimeSpan)> MeasureUnsavedAsync(SqlSession db)

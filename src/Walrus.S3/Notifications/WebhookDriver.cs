@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.GrainDirectory;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Placement;
@@ -19,7 +20,6 @@ internal sealed partial class WebhookDriver(
     CatalogDatabase catalog, WebhookClient client, IGrainFactory grains, NetworkClock clock, ILogger<WebhookDriver> logger,
     IGrainDirectoryCache? addresses = null) : IWakingJob, IHostedService
 {
-    private static readonly Problem Stalled = new("s3_delivery_stalled") { Grace = TimeSpan.FromMinutes(1) };
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
     private readonly WakeUpSignal _changes = new();
@@ -29,7 +29,8 @@ internal sealed partial class WebhookDriver(
     // one.
     private readonly ConcurrentDictionary<string, bool> _woken = [], _busy = [];
 
-    public JobOptions Options { get; } = new("s3_webhook_delivery") { Problem = Stalled, NeedsLedger = false, RetriesOnWakeUp = true };
+    public JobOptions Options { get; } =
+        new("s3_webhook_delivery") { Problem = Problems.S3DeliveryStalled, NeedsLedger = false, RetriesOnWakeUp = true };
 
     public Task NextWakeUp() => _changes.Next();
 

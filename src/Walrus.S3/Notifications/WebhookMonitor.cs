@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Walrus.Client.Health;
 using Walrus.Client.S3;
 using Walrus.Client.Watching;
 using Walrus.Grains.Health;
@@ -14,9 +15,6 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
 {
     // The outlook warns when a bucket has used this share of its backlog.
     private const double WarningShare = 0.05;
-
-    private static readonly Problem Failing = new("s3_webhook_failing") { Grace = TimeSpan.FromMinutes(1) };
-    private static readonly Problem Undelivered = new("s3_events_undelivered");
 
     private readonly S3Setup _setup;
     private readonly CatalogDatabase _catalog;
@@ -51,8 +49,8 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
         S3WebhookBody[] webhooks = _webhooks = await _catalog.ReadAsync(db => ReadQueuesAsync(db, includes: static _ => true));
         foreach (S3WebhookBody webhook in webhooks.Where(static webhook => webhook.Waiting > 0))
             _driver.Wake(webhook.Name);
-        _health.Report(Failing, webhooks.Select(DescribeFailure).FirstOrDefault(static reason => reason is not null));
-        _health.Report(Undelivered, webhooks.Select(DescribeLosses).FirstOrDefault(static reason => reason is not null));
+        _health.Report(Problems.S3WebhookFailing, webhooks.Select(DescribeFailure).FirstOrDefault(static reason => reason is not null));
+        _health.Report(Problems.S3EventsUndelivered, webhooks.Select(DescribeLosses).FirstOrDefault(static reason => reason is not null));
         return StepResult.Done;
     }
 

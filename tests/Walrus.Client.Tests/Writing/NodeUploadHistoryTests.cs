@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Tests.Network;
 using Walrus.Client.Writing;
@@ -37,7 +38,7 @@ public sealed class NodeUploadHistoryTests
         await using MemoryNetwork network = await MemoryNetwork.StartAsync(nodes: 4, shards: 10);
         FakeTimeProvider time = new();
         NodeUploadHistory history = new(network.Clients.For(network.Committee.Members[0]), time);
-        network.Nodes[0].Problems = [NodeHandicaps.DiskFailed];
+        network.Nodes[0].Problems = [Problems.DiskFailed.Name];
         history.RecordOutage("no writes");
         await history.FindOutageAsync(ProbeWait, Test);
         history.RecordOutage("no writes");

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Numerics;
+using Walrus.Client.Health;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
@@ -49,7 +50,7 @@ public sealed class ProviderTests
         await rig.RestartAsync("--evm-timeout", "2s");
 
         await rig.UntilProblemAsync("keeper_chain_unsupported");
-        Assert.Matches("--evm-confirmations.*eth_getLogs", rig.Get<HealthRegistry>().FindReason("keeper_chain_unsupported"));
+        Assert.Matches("--evm-confirmations.*eth_getLogs", rig.Get<HealthRegistry>().FindReason(Problems.KeeperChainUnsupported));
         await rig.UntilProblemAsync("keeper_events_behind");
         await rig.AdvanceAsync(4);
         Assert.Equal("live", (await rig.RunAsync("status")).GetProperty("state").GetString());
@@ -64,7 +65,7 @@ public sealed class ProviderTests
         await rig.Anvil.CallAsync("anvil_mine", 3);
         await rig.UploadAsync(order, [1]);
         await rig.UntilAsync(order, "settled");
-        Assert.Null(rig.Get<HealthRegistry>().FindReason("keeper_chain_unsupported"));
+        Assert.Null(rig.Get<HealthRegistry>().FindReason(Problems.KeeperChainUnsupported));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
@@ -17,9 +18,6 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
 {
     // The wait is long, because a sleeping disk may need most of the shutdown period to spin up.
     private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(8);
-
-    // A disk that wakes up should raise no alarm.
-    private static readonly TimeSpan WindowGrace = TimeSpan.FromSeconds(5);
 
     private readonly RecoveryDisks _disks;
     private readonly RecoveryPoints _points;
@@ -44,10 +42,10 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
         _recentAt = source.Time.GetTimestamp();
         foreach (LocalNode node in nodes.All)
             node.ErasureGate = this;
-        health.Watch(new Problem("recovery_behind") { Grace = source.Limits.Alarm }, ExplainLag);
-        health.Watch(new Problem("recovery_copy_failing") { Grace = source.Limits.Alarm }, ExplainTrouble);
+        health.Watch(new Problem(Problems.RecoveryBehind) { Grace = source.Limits.Alarm }, ExplainLag);
+        health.Watch(new Problem(Problems.RecoveryCopyFailing) { Grace = source.Limits.Alarm }, ExplainTrouble);
         if (commits is not null)
-            health.Watch(new Problem("recovery_window") { Grace = WindowGrace }, ExplainWindow);
+            health.Watch(Problems.RecoveryWindow, ExplainWindow);
     }
 
     public JobOptions Options { get; } = new("recovery_copies") { StartsAtOnce = true, MaxBackoffPeriods = 1 };

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
@@ -28,7 +29,7 @@ internal sealed class KeyShares(
         NeedsLedger = false,
         StartsAtOnce = true,
         MaxBackoffPeriods = 1,
-        Problem = new Problem("recovery_keys_failing") { Grace = limits.Alarm },
+        Problem = new Problem(Problems.RecoveryKeysFailing) { Grace = limits.Alarm },
     };
 
     public TimeSpan Period => TimeSpan.FromSeconds(2);

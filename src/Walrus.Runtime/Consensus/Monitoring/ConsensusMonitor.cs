@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Watching;
 using Walrus.Consensus;
@@ -67,7 +68,7 @@ internal sealed partial class ConsensusMonitor
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await _evidence.LoadAsync(cancellationToken);
-        _registry.Watch(new Problem("double_vote"), () => _replica.Read(DescribeDoubleVotes));
+        _registry.Watch(Problems.DoubleVote, () => _replica.Read(DescribeDoubleVotes));
     }
 
     /// <summary>Returns the consensus status, or null while a single operator orders the ledger.</summary>
@@ -108,7 +109,7 @@ internal sealed partial class ConsensusMonitor
         }
 
         foreach (Voter voter in voters)
-            _registry.Report(new Problem("not_voting") { Node = voter.Node!.Name }, ExplainSilence(voter, isStalled));
+            _registry.Report(new Problem(Problems.NotVoting) { Node = voter.Node!.Name }, ExplainSilence(voter, isStalled));
     }
 
     public void RecordDecided(HeightContext context, Seal seal, BlockHeader header)

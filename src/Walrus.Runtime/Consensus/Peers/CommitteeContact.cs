@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -189,7 +190,7 @@ internal sealed class CommitteeContact(
     {
         if (health?.LatestCheckpointSequenceNumber is not { } decided)
             return;
-        bool hasLostRecord = health.VotedHeight is null && health.Problems.Contains(NodeHandicaps.NotVoting);
+        bool hasLostRecord = health.VotedHeight is null && health.Problems.Contains(Problems.NotVoting.Name);
         claims.Add(new HeightClaim(seat.Weight, decided, hasLostRecord ? null : Math.Max(decided, health.VotedHeight ?? 0)));
         if (decided > Head + 1)
             events.Post(new LoopEvent.FoundAhead(seat.Node.Id.ToNodeId(), decided + 1));

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Consensus;
@@ -28,7 +29,7 @@ internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string?
         ulong usual = machine.OrdersByCommittee ? CommitteeContact.UsualLag : UsualLagOfFollower;
         bool lags = height > usual && Health?.LatestCheckpointSequenceNumber < height - usual;
         string[] reported = Health?.Problems ?? [];
-        return lags ? [.. reported.Union([NodeHandicaps.CatchingUp])] : reported;
+        return lags ? [.. reported.Union([Problems.CatchingUp.Name])] : reported;
     }
 }
 

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 
 namespace Walrus.Grains.Health;
@@ -24,7 +25,7 @@ internal sealed record DiskLayout(NodeDeviceBody[] Devices)
         [
             .. from process in processes
                from problem in process.Problems
-               where problem.Name == NetworkSurvey.NodeRebuilding.Name
+               where problem.Name == Problems.NodeRebuilding.Name
                select problem.Node!,
         ],
         HasDiskOut = processes.SelectMany(static process => process.Disks ?? []).Any(static disk => disk.IsOut()),

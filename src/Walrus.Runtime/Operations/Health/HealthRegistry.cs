@@ -1,38 +1,24 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Client.Watching;
 using Walrus.Grains.Jobs;
 
 namespace Walrus.Grains.Health;
 
-/// <summary>The roles of a process that have a listener.</summary>
-[Flags]
-internal enum ListenerRoles
+/// <summary>A problem that this process or one of its nodes can have.</summary>
+internal sealed record Problem(ProblemKind Kind)
 {
-    None = 0,
-    Node = 1,
-    Gateway = 2,
-    S3 = 4,
-    Dashboard = 8,
-}
+    public string Name => Kind.Name;
 
-/// <summary>A kind of health problem that a process can have.</summary>
-/// <param name="Name">A stable name in snake case, which every client sees. It needs a row in docs/reference/health.md.</param>
-/// <param name="Stops">
-/// The roles that cannot serve requests while the problem lasts. Their listeners respond with Unhealthy (503), so load balancers stop
-/// sending requests. All other listeners respond with Degraded (200).
-/// </param>
-internal sealed record Problem(string Name, ListenerRoles Stops = ListenerRoles.None)
-{
     /// <summary>The affected storage node, or null if the problem affects the whole process.</summary>
     public string? Node { get; init; }
 
-    /// <summary>How long the problem must last before it is reported.</summary>
-    public TimeSpan Grace { get; init; }
+    /// <summary>How long the problem must last before it is reported. Set this only if it depends on a setting.</summary>
+    public TimeSpan Grace { get; init; } = Kind.Grace;
 
-    /// <summary>Whether the problem is logged. Set it to false if the affected component does its own logging.</summary>
-    public bool IsLogged { get; init; } = true;
+    public static implicit operator Problem(ProblemKind kind) => new(kind);
 }
 
 /// <summary>A problem that the process currently has.</summary>
@@ -69,10 +55,10 @@ internal sealed partial class HealthRegistry : IJob
     public Func<Problem, bool> IsUnknown { get; set; } = static _ => false;
 
     /// <summary>Returns the reason for a problem as of the last check, or null if the problem is not active.</summary>
-    public string? FindReason(string name)
+    public string? FindReason(ProblemKind kind)
     {
         lock (_lock)
-            return _states.FirstOrDefault(entry => entry.Key.Name == name && entry.Value.IsActive).Value?.Reason;
+            return _states.FirstOrDefault(entry => entry.Key.Kind == kind && entry.Value.IsActive).Value?.Reason;
     }
 
     /// <summary>Reports a problem, or clears it if the reason is null. Reporting it again only updates the reason.</summary>
@@ -167,13 +153,13 @@ internal sealed partial class HealthRegistry : IJob
         if (state is not { IsActive: false, Since: { } since } || _time.GetElapsedTime(since) < problem.Grace)
             return;
         state.IsActive = true;
-        if (problem.IsLogged)
-            Log.Begins(_logger, problem.Stops == ListenerRoles.None ? "Degraded" : "Unhealthy", problem.Name, state.Reason!);
+        if (problem.Kind.IsLogged)
+            Log.Begins(_logger, problem.Kind.Stops == ListenerRoles.None ? "Degraded" : "Unhealthy", problem.Name, state.Reason!);
     }
 
     private void End(Problem problem, State state)
     {
-        if (state is { IsActive: true, Since: { } since } && problem.IsLogged)
+        if (state is { IsActive: true, Since: { } since } && problem.Kind.IsLogged)
         {
             string name = problem.Node is { } node ? $"{problem.Name}, node {node}" : problem.Name;
             Log.Ends(_logger, name, (long)_time.GetElapsedTime(since).TotalSeconds);
@@ -191,7 +177,7 @@ internal sealed partial class HealthRegistry : IJob
     private static IEnumerable<KeyValuePair<string, object?>> Labels(Problem problem)
     {
         yield return new("problem", problem.Name);
-        yield return new("status", problem.Stops == ListenerRoles.None ? "degraded" : "unhealthy");
+        yield return new("status", problem.Kind.Stops == ListenerRoles.None ? "degraded" : "unhealthy");
         if (problem.Node is { } node)
             yield return new("node", node);
     }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
@@ -30,15 +31,6 @@ internal sealed class NetworkSurvey(
     IGrainFactory grains, NetworkClock clock, ConsensusMonitor consensus, SpaceMeter meter, ProofBook proofs, NeededBlobs needed,
     ILogger<NetworkSurvey> logger)
 {
-    /// <summary>
-    /// The problem that is reported when a process has found unreadable blobs. The grace period covers startup, when nodes briefly cannot
-    /// reach each other.
-    /// </summary>
-    public static readonly Problem BlobsUnreadable = new("blobs_unreadable") { Grace = TimeSpan.FromSeconds(10) };
-
-    /// <summary>The problem that is reported while a node is rebuilding lost data.</summary>
-    public static readonly Problem NodeRebuilding = new("node_rebuilding");
-
     private const string JournalPeer = "the ledger's journal";
 
     private const int MaxFormerMembers = 16;
@@ -120,7 +112,8 @@ internal sealed class NetworkSurvey(
 
     private Margin MeasureMargin(LedgerMachine machine, MemberState[] members, ProcessStatusBody[] processes)
     {
-        bool hasLosses = processes.SelectMany(static process => process.Problems).Any(static found => found.Name == BlobsUnreadable.Name);
+        bool hasLosses = processes.SelectMany(static process => process.Problems)
+            .Any(static found => found.Name == Problems.BlobsUnreadable.Name);
         IEnumerable<BlobId> examples = from process in processes from blob in process.UnreadableBlobs ?? [] select BlobId.Parse(blob);
         return new Margin(members, machine.Genesis.Shards, needed.WeakestEncoding(machine), DiskLayout.Of(processes))
         {
@@ -134,7 +127,7 @@ internal sealed class NetworkSurvey(
     private static MemberState ToMember(NodeStatusBody node, ProbeResult result)
     {
         string[] problems = node.Problems ?? [];
-        bool isStalled = problems.Contains(NodeHandicaps.Stalled) && node.BlocksBehind > 0;
+        bool isStalled = problems.Contains(Problems.LedgerStalled.Name) && node.BlocksBehind > 0;
         return MemberState.Of(node.Name, node.Shards, result.Health).After(node.FailedProof) with
         {
             Problems = problems,
@@ -263,7 +256,7 @@ internal sealed class NetworkSurvey(
         StorageNode node = result.Node;
         ulong? behind = result.Health?.LatestCheckpointSequenceNumber is { } reached ? height - Math.Min(height, reached) : null;
         string[] problems = result.ListProblems(machine, height);
-        bool isCatchingUp = problems.Contains(NodeHandicaps.CatchingUp);
+        bool isCatchingUp = problems.Contains(Problems.CatchingUp.Name);
         string state = result.Health is not { } health ? NodeStatusBody.Down
             : isCatchingUp || health.IsRecovering ? NodeStatusBody.Recovering
             : NodeStatusBody.Up;

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.History;
@@ -65,7 +66,7 @@ internal sealed class ProcessReporter(
         NodeDeviceBody[]? devices = disks?.ListDevices();
         ProcessSpaceBody? space = meter.Measure();
         RecoveryBody? copies = recovery?.Describe();
-        bool hasLosses = problems.Any(static problem => problem.Name == NetworkSurvey.BlobsUnreadable.Name);
+        bool hasLosses = problems.Any(static problem => problem.Name == Problems.BlobsUnreadable.Name);
         string[]? unreadable = hasLosses ? losses?.ListBlobs().Select(static blob => blob.ToString()).ToArray() : null;
         return replica.Read(machine => new ProcessStatusBody(
             identity.Name, Answers: true, identity.Roles, replica.IsLed, machine.Head.Height,

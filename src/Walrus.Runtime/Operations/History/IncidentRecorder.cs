@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -62,7 +63,7 @@ internal sealed class IncidentRecorder(
         if (saved is not null)
         {
             log.Load(saved.Incidents, nowMs);
-            string problem = saved.IsStopped ? IncidentBody.Stopped : IncidentBody.Crashed;
+            string problem = saved.IsStopped ? Problems.ServerStopped.Name : Problems.ServerCrashed.Name;
             (ulong seenMs, uint seenEpoch) = (Math.Min(saved.SeenMs, nowMs), Math.Min(saved.SeenEpoch, epoch));
             log.Add(new IncidentBody(problem, Subject: null, seenMs, nowMs, seenEpoch, epoch));
             _rebuilding = ListRebuilding(saved.Incidents);
@@ -76,7 +77,7 @@ internal sealed class IncidentRecorder(
             // The restored ledger may go through the same epochs again, with other results.
             proofs.Repairs.Clear();
             _restoreMs = restoreMs;
-            log.Add(new IncidentBody(IncidentBody.Restored, Subject: null, restoreMs, restoreMs, epoch, epoch));
+            log.Add(new IncidentBody(Problems.Restored.Name, Subject: null, restoreMs, restoreMs, epoch, epoch));
         }
 
         // Without a check, the problems that have outlasted the restart would seem to be over.
@@ -86,7 +87,7 @@ internal sealed class IncidentRecorder(
     private static HashSet<string> ListRebuilding(IEnumerable<IncidentBody> incidents) =>
     [
         .. from incident in incidents
-           where incident is { EndMs: null, Nodes: null, Subject: not null } && incident.Problem == NetworkSurvey.NodeRebuilding.Name
+           where incident is { EndMs: null, Nodes: null, Subject: not null } && incident.Problem == Problems.NodeRebuilding.Name
            select incident.Subject!,
     ];
 }

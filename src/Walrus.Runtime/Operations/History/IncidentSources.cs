@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -16,18 +17,18 @@ internal sealed class IncidentSources(
         List<(Problem Problem, string? Node, string Reason)> problems = registry.ListByNode();
         IEnumerable<IncidentBody> plain =
             from active in problems
-            where active.Problem.Name != IncidentBody.Unproven && ProblemWords.FindDiskState(active.Problem.Name) is null
+            where active.Problem.Kind != Problems.NodeUnproven && !active.Problem.Kind.IsDiskState
             let startMs = nowMs - Math.Min(nowMs, (ulong)active.Problem.Grace.TotalMilliseconds)
             select blank with { Problem = active.Problem.Name, Subject = active.Node, StartMs = startMs, Reason = active.Reason };
         bool hasDiskProblem = problems.Exists(static active =>
-            active.Problem.Name == NetworkSurvey.NodeRebuilding.Name || ProblemWords.FindDiskState(active.Problem.Name) is not null);
+            active.Problem.Kind == Problems.NodeRebuilding || active.Problem.Kind.IsDiskState);
         return [.. plain, .. hasDiskProblem ? ListDisks(blank) : [], .. ListProofs(blank)];
     }
 
     /// <summary>Adds to a failed proof why it is no longer a problem.</summary>
     public IncidentBody Finish(IncidentBody incident)
     {
-        if (incident is not { Problem: IncidentBody.Unproven, Subject: { } node })
+        if (incident.GetKind() != Problems.NodeUnproven || incident.Subject is not { } node)
             return incident;
         string outcome = replica.Read(machine =>
             proofs.Find(machine, node) is not null ? "It was then repaired."
@@ -37,22 +38,13 @@ internal sealed class IncidentSources(
         return incident with { Details = $"{incident.Details} {outcome}" };
     }
 
-    private static string? FindProblem(DiskBody disk) => disk.State switch
-    {
-        DiskBody.Failed => "disk_failed",
-        DiskBody.Missing => "disk_missing",
-        DiskBody.Hung => "disk_hung",
-        DiskBody.ReadOnly => "disk_read_only",
-        _ => null,
-    };
-
     private IEnumerable<IncidentBody> ListDisks(IncidentBody blank) =>
         from disk in disks?.ListDisks() ?? []
-        let problem = FindProblem(disk)
+        let problem = disk.FindProblem()
         where problem is not null || disk.Rebuild is not null
         select blank with
         {
-            Problem = problem ?? NetworkSurvey.NodeRebuilding.Name,
+            Problem = (problem ?? Problems.NodeRebuilding).Name,
             Subject = disk.Name,
             Nodes = disk.Nodes,
             Reason = problem is null ? null : registry.FindReason(problem),
@@ -65,7 +57,7 @@ internal sealed class IncidentSources(
         where !failure.Proof.IsRepaired && (identity.Roles is not ["node"] || own.All.Any(node => node.Name == failure.Node))
         select blank with
         {
-            Problem = IncidentBody.Unproven,
+            Problem = Problems.NodeUnproven.Name,
             Subject = failure.Node,
             FirstEpoch = failure.Proof.Epoch,
             Details = failure.Proof.DescribeCause(),

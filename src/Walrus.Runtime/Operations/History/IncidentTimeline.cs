@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 
 namespace Walrus.Grains.History;
@@ -9,13 +10,6 @@ internal static class IncidentTimeline
 {
     // Processes notice the same failure at different times, because they probe periodically and then wait for a grace period.
     private const ulong SlackMs = 60_000;
-
-    private static readonly HashSet<string> Outages = ["node_stopped", "nodes_down"];
-
-    private static readonly HashSet<string> OfOneNode =
-        ["nodes_down", "nodes_impaired", "node_disk", "node_idle", "node_rebuilding", "node_repairs", IncidentBody.Unproven];
-
-    private static readonly HashSet<string> OfAnyNode = ["compact_at_risk", "s3_compact_fallback", "peer_unreachable"];
 
     public static IncidentBody[] Of(IReadOnlyList<ProcessStatusBody> processes)
     {
@@ -67,7 +61,7 @@ internal static class IncidentTimeline
 
     private static IEnumerable<IncidentBody> Fold(List<IncidentBody> all)
     {
-        IncidentBody[] outages = [.. all.Where(static incident => incident.Nodes is not null || Outages.Contains(incident.Problem))];
+        IncidentBody[] outages = [.. all.Where(static incident => incident.Nodes is not null || incident.GetKind().IsOutage)];
         IncidentBody[] causes = Array.FindAll(outages, outage => !outages.Any(other => Explains(other, outage)));
         ILookup<IncidentBody?, IncidentBody> byCause = all.ToLookup(incident => Array.Find(causes, cause => Explains(cause, incident)));
         return from incident in byCause[null]
@@ -78,8 +72,12 @@ internal static class IncidentTimeline
     /// <summary>Returns whether one incident follows from another. One that still lasts after its cause stands alone.</summary>
     private static bool Explains(IncidentBody cause, IncidentBody effect)
     {
-        bool isRelated = OfAnyNode.Contains(effect.Problem)
-            || (OfOneNode.Contains(effect.Problem) && effect is { Nodes: null, Subject: { } node } && cause.Concerns(node));
+        bool isRelated = effect.GetKind().FollowsFrom switch
+        {
+            Outage.OfAnyNode => true,
+            Outage.OfItsNode => effect is { Nodes: null, Subject: { } node } && cause.Concerns(node),
+            _ => false,
+        };
         bool isDuring = effect.StartMs + SlackMs >= cause.StartMs && !(effect.StartMs > cause.EndMs);
         return isRelated && isDuring && cause.Problem != effect.Problem && (cause.IsOngoing() || !effect.IsOngoing());
     }

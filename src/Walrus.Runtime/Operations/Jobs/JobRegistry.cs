@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 
 namespace Walrus.Grains.Jobs;
@@ -39,11 +40,9 @@ internal sealed record JobStatus(string Name)
 /// <summary>The jobs of this process.</summary>
 internal sealed class JobRegistry
 {
-    private static readonly Problem Failing = new("job_failing") { Grace = TimeSpan.FromMinutes(1) };
-
     private ImmutableList<JobRunner> _runners = [];
 
-    public JobRegistry(HealthRegistry health) => health.Watch(Failing, DescribeFailures);
+    public JobRegistry(HealthRegistry health) => health.Watch(Problems.JobFailing, DescribeFailures);
 
     /// <summary>
     /// Returns one status per job, ordered by name. If several nodes run a job, the instance with the most consecutive failures is

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Grains.Health;
@@ -12,7 +13,6 @@ internal sealed class OutlookJob(
     IEnumerable<IOutlookSource> sources, OutlookHistory history, OutlookRegistry registry, SpendingMeter spending, LedgerReplica replica,
     FallbackForecast fallback, NetworkClock clock) : IJob
 {
-    private static readonly Problem Failing = new("outlook_failing") { Grace = TimeSpan.FromMinutes(1) };
     private static readonly TimeSpan SourceTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<IOutlookSource, OutlookEntry[]> _entries = [];
@@ -20,7 +20,7 @@ internal sealed class OutlookJob(
     // For each account's series, the balance that it would have if it had paid only for storage and fees.
     private readonly Dictionary<string, double> _balances = [];
 
-    public JobOptions Options { get; } = new("outlook") { Problem = Failing, StartsAtOnce = true, MaxBackoffPeriods = 1 };
+    public JobOptions Options { get; } = new("outlook") { Problem = Problems.OutlookFailing, StartsAtOnce = true, MaxBackoffPeriods = 1 };
 
     public TimeSpan Period => TimeSpan.FromSeconds(_entries.Count == 0 ? 0.5 : Math.Clamp(EpochSeconds, 1, 10));
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Watching;
 using Walrus.Grains.Health;
@@ -12,16 +13,13 @@ internal sealed class OutlookRegistry
 {
     private static readonly TimeSpan Urgent = TimeSpan.FromDays(7);
 
-    // The grace period allows a refill or a round of renewals to finish.
-    private static readonly Problem RunningOut = new("running_out") { Grace = TimeSpan.FromMinutes(1) };
-
     private readonly NetworkClock _clock;
     private volatile OutlookEntry[] _entries = [];
 
     public OutlookRegistry(NetworkClock clock, HealthRegistry health, IMeterFactory meters)
     {
         _clock = clock;
-        health.Watch(RunningOut, DescribeProblems);
+        health.Watch(Problems.RunningOut, DescribeProblems);
         Meter meter = meters.Create(WalrusTelemetry.Name);
         meter.CreateObservableGauge("walrus.outlook.left", MeasureTimeLeft, "s", "Time until this runs out.");
         meter.CreateObservableGauge("walrus.disk.free", MeasureDisks, "By", "Free space on a disk of this process.");

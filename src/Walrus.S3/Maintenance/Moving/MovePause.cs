@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Grains.Health;
 
@@ -9,9 +10,6 @@ namespace Walrus.S3.Maintenance.Moving;
 /// </summary>
 internal sealed class MovePause(NetworkSurvey survey)
 {
-    /// <summary>A process reports this problem if it may have started with the wrong disks. S3 then stops moving files.</summary>
-    public static readonly Problem DisksReplaced = new("disks_replaced");
-
     /// <summary>
     /// Returns the reason for the pause, or null if moves are allowed. This queries the other processes, so call it only when there are
     /// files to move.
@@ -19,6 +17,6 @@ internal sealed class MovePause(NetworkSurvey survey)
     public async Task<string?> FindCauseAsync(CancellationToken cancellationToken)
     {
         ActiveProblemBody[] problems = await survey.ListProblemsAsync().WaitAsync(cancellationToken);
-        return Array.Find(problems, static problem => problem.Name == DisksReplaced.Name)?.Reason;
+        return Array.Find(problems, static problem => problem.Name == Problems.DisksReplaced.Name)?.Reason;
     }
 }

@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.S3.Catalog;
@@ -16,11 +17,6 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
 
     private const string BehindCopies = "The S3 database lacks changes that the recovery copies have. Put the right one back, or stop the "
         + "server and run 'walrus restore --from-disks --replace'. To keep this database, start once with --ledger-was-restored.";
-
-    private static readonly Problem Outdated = new("s3_database_outdated", Stops: ListenerRoles.S3);
-
-    // This is a normal step of a recovery, so it is not logged as a warning.
-    private static readonly Problem Loading = new("s3_names_loading", Stops: ListenerRoles.S3) { IsLogged = false };
 
     private volatile Approval? _approval;
     private volatile bool _isRefusing;
@@ -53,8 +49,8 @@ internal sealed class CatalogFence(S3Setup setup, CatalogDatabase catalog, Snaps
             : setup.HasRecoveryCopies ? RecoveredNames.OnDisks
             : $"The S3 database is empty or outdated: the network has a newer snapshot from {newest!.Label.Taken:u}. If another process "
             + "uses this buckets.key, give both the same database. Otherwise put the right one back, or run 'walrus s3 restore'.";
-        health.Report(Loading, isLoading ? refusal : null);
-        health.Report(Outdated, isLoading ? null : refusal);
+        health.Report(Problems.S3NamesLoading, isLoading ? refusal : null);
+        health.Report(Problems.S3DatabaseOutdated, isLoading ? null : refusal);
         _isRefusing = refusal is not null;
         if (refusal is null)
         {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
@@ -25,7 +26,6 @@ internal sealed partial class ErasedSnapshots(
     private const int PageSize = 1000, MaxDoublings = 5;
 
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(10);
-    private static readonly string[] SignsOfWrongDisks = ["disk_missing", "disk_failed", MovePause.DisksReplaced.Name];
 
     private volatile bool _knowsOfRestore;
     private TimeSpan _due;
@@ -111,7 +111,7 @@ internal sealed partial class ErasedSnapshots(
     private async Task<bool> TryDeleteAsync(List<BlobObject> erased, CancellationToken cancellationToken)
     {
         ActiveProblemBody[] problems = await survey.ListProblemsAsync().WaitAsync(cancellationToken);
-        if (Array.Find(problems, static problem => SignsOfWrongDisks.Contains(problem.Name)) is { } doubt)
+        if (Array.Find(problems, static problem => Problems.Get(problem.Name).SuggestsWrongDisks) is { } doubt)
         {
             LogKept(erased.Count, doubt.Name);
             return false;

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Process;
 
@@ -12,7 +13,7 @@ namespace Walrus.Hosting.Tests.Process;
 /// <summary>Checks that a reported problem appears in <c>/health</c>, in the metric and in the log.</summary>
 public sealed class ProcessHealthTests : IDisposable
 {
-    private static readonly Problem Full = new("disk_full") { Node = "node-1" };
+    private static readonly Problem Full = new(Problems.DiskFull) { Node = "node-1" };
 
     private readonly FakeTimeProvider _time = new();
     private readonly Lines _log = [];
@@ -58,10 +59,10 @@ public sealed class ProcessHealthTests : IDisposable
     [Fact]
     public async Task Only_the_listeners_of_the_affected_role_report_unhealthy()
     {
-        _registry.Report(new Problem("database", Stops: ListenerRoles.S3), "It is away.");
-        Assert.Equal((503, "Unhealthy\ndatabase: It is away."), await QueryAsync(ListenerRoles.S3));
-        Assert.Equal((200, "Degraded\ndatabase: It is away."), await QueryAsync(ListenerRoles.Node));
-        Assert.Equal(["problem=database status=unhealthy 1"], Measure());
+        _registry.Report(Problems.S3DatabaseDown, "It is away.");
+        Assert.Equal((503, "Unhealthy\ns3_database_down: It is away."), await QueryAsync(ListenerRoles.S3));
+        Assert.Equal((200, "Degraded\ns3_database_down: It is away."), await QueryAsync(ListenerRoles.Node));
+        Assert.Equal(["problem=s3_database_down status=unhealthy 1"], Measure());
     }
 
     [Fact]
@@ -75,7 +76,7 @@ public sealed class ProcessHealthTests : IDisposable
     public void A_problem_that_is_resolved_within_its_grace_period_is_not_reported()
     {
         string? reason = "Slow.";
-        _registry.Watch(new Problem("slow") { Grace = TimeSpan.FromSeconds(10) }, () => reason);
+        _registry.Watch(Problems.LedgerContact, () => reason);
         foreach (string? next in (string?[])["Slow.", null, "Slow."])
         {
             reason = next;

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Time;
@@ -56,12 +57,12 @@ public sealed class JobRunnerTests : IDisposable
     [Fact]
     public async Task Job_outage_is_logged_as_information_and_reported_under_the_jobs_own_problem_name()
     {
-        using JobRunner runner = await StartAsync(static _ => throw new IOException("No route."), new Problem("sweep_failing"));
+        using JobRunner runner = await StartAsync(static _ => throw new IOException("No route."), Problems.RenewalsFailing);
         await runner.SettleAsync(Cancel);
         Assert.Equal(LogLevel.Information, Assert.Single(_log).Level);
         _health.Check();
         _time.Advance(TimeSpan.FromHours(1));
-        Assert.Equal("sweep_failing", Assert.Single(_health.Check()).Problem.Name);
+        Assert.Equal("renewals_failing", Assert.Single(_health.Check()).Problem.Name);
     }
 
     [Fact]

@@ -1,11 +1,6 @@
-using System.Reflection;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
-using Walrus.Dashboard.Views;
-using Walrus.Grains.History;
-using Walrus.Hosting.Health;
-using Walrus.Hosting.Nodes;
-using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.Grains.Tests.Jobs;
 
@@ -21,42 +16,35 @@ public sealed class ProblemRecordTests
 
     private static string Describe(string name)
     {
-        IncidentBody incident = new(name, "x", 0, EndMs: null, 1, 1, Nodes: ProblemWords.FindDiskState(name) is null ? null : []);
+        IncidentBody incident = new(name, "x", 0, EndMs: null, 1, 1, Nodes: Problems.Get(name).IsDiskState ? [] : null);
         string[] columns =
         [
             name, IncidentWords.Describe(incident), IncidentWords.Describe(incident with { EndMs = 1 }),
-            ProblemWords.Find(name) ?? FindThreat(name) ?? "-", string.Join(' ', ListGroups(name).DefaultIfEmpty("-")),
+            ProblemWords.Find(name) ?? Problems.Get(name).Summary ?? "-", string.Join(' ', ListGroups(name).DefaultIfEmpty("-")),
         ];
         return string.Join(" | ", columns);
     }
 
-    private static string? FindThreat(string name) =>
-        Read<Dictionary<string, string>>(typeof(OutlookView), "Threats").GetValueOrDefault(name);
-
     private static IEnumerable<string> ListGroups(string name)
     {
+        ProblemKind kind = Problems.Get(name);
         (string Name, bool Applies)[] groups =
         [
-            ("loses-data", FindThreat(name) is not null),
+            ("loses-data", kind.Risk == Risk.LosesData),
             ("public-reason", new ActiveProblemBody(name, Node: null, "why").WithoutSecrets().Reason is not null),
-            ("of-ledger", IsIn(typeof(CatchUpProblems), "OfTheState")),
-            ("of-committee", IsIn(typeof(CatchUpProblems), "OfTheMembers")),
-            ("blocks-readiness", IsIn(typeof(NodeReadiness), "Blockers")),
+            ("of-ledger", kind.Basis == Basis.Ledger),
+            ("of-committee", kind.Basis == Basis.Committee),
+            ("blocks-readiness", kind.BlocksReadiness),
             ("stops-votes", NodeHandicaps.StopsVotes(name)),
             ("stops-uploads", NodeHandicaps.StopsUploads(name)),
             ("stops-reads", NodeHandicaps.StopsReads(name)),
-            ("outage", IsIn(typeof(IncidentTimeline), "Outages")),
-            ("follows-its-node", IsIn(typeof(IncidentTimeline), "OfOneNode")),
-            ("follows-any-node", IsIn(typeof(IncidentTimeline), "OfAnyNode")),
-            ("explained-by-disk", IsIn(typeof(Causes), "OfDisks")),
-            ("judged-by-overview", IsIn(typeof(OutlookView), "JudgedElsewhere")),
-            ("wrong-disks", IsIn(typeof(ErasedSnapshots), "SignsOfWrongDisks")),
+            ("outage", kind.IsOutage),
+            ("follows-its-node", kind.FollowsFrom == Outage.OfItsNode),
+            ("follows-any-node", kind.FollowsFrom == Outage.OfAnyNode),
+            ("explained-by-disk", kind.IsExplainedByDisk),
+            ("judged-by-overview", kind.IsJudgedByOverview),
+            ("wrong-disks", kind.SuggestsWrongDisks),
         ];
         return from entry in groups where entry.Applies select entry.Name;
-
-        bool IsIn(Type type, string list) => Read<IEnumerable<string>>(type, list).Contains(name);
     }
-
-    private static T Read<T>(Type type, string field) =>
-        (T)type.GetField(field, BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null)!;
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
 
@@ -42,7 +43,7 @@ public sealed class EmergencySpaceTests : IDisposable
         Assert.Empty(_health.Check());
 
         await CheckAsync(freeMiB: 0, times: 1, held: 1);
-        Assert.Contains("even deleting objects may fail", _health.FindReason("data_disk_stays_full"), StringComparison.Ordinal);
+        Assert.Contains("even deleting objects may fail", _health.FindReason(Problems.DataDiskStaysFull), StringComparison.Ordinal);
 
         await CheckAsync(freeMiB: 4, times: 1, held: 1);
         Assert.Empty(_health.Check());

@@ -5,6 +5,7 @@ using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Cli.Tests.Support;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Watching;
 using Walrus.Dashboard.Pages;
@@ -117,7 +118,7 @@ public sealed class ProofHistoryTests : BunitContext
     public async Task A_gateway_shows_the_incident_that_another_process_has_reported()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Silos = 2 });
-        network.Services(1).GetRequiredService<HealthRegistry>().Report(new Problem("clock_wrong") { Node = "x" }, "/a/secret/path");
+        network.Services(1).GetRequiredService<HealthRegistry>().Report(new Problem(Problems.ClockWrong) { Node = "x" }, "/a/secret/path");
 
         await Until("the incident shows", async () => (await AskAsync(isProxied: false)).Any(static it => it.Reason == "/a/secret/path"));
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Committees;
+using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
@@ -74,7 +75,7 @@ public sealed class NodeProblemTests : IAsyncLifetime
         foreach (string name in (string[])["node_stopped", "node_stalled", "node_foreign_data"])
             await ReportedAsync(registry, name);
         Assert.All(registry.Check(), static active =>
-            Assert.Equal((ListenerRoles.None, "node-0"), (active.Problem.Stops, active.Problem.Node)));
+            Assert.Equal((ListenerRoles.None, "node-0"), (active.Problem.Kind.Stops, active.Problem.Node)));
     }
 
     [Fact]

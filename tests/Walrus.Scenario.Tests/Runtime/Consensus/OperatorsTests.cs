@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
@@ -307,7 +308,7 @@ public sealed class OperatorsTests
                 JsonNode body = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellationToken))!;
                 JsonObject health = body["success"]!["data"]!.AsObject();
                 health.Remove("votedHeight");
-                health["problems"] = new JsonArray(NodeHandicaps.NotVoting);
+                health["problems"] = new JsonArray(Problems.NotVoting.Name);
                 response.Content = new StringContent(body.ToJsonString(), response.Content.Headers.ContentType);
                 return response;
             }

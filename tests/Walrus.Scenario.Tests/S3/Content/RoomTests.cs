@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.S3;
 using Walrus.Grains.Health;
 using Walrus.Ledger.Commands;
@@ -48,7 +49,7 @@ public sealed class RoomTests(Networks networks)
         List<string> kept = await DeleteEveryAsync(bucket, keys, 2);
         await bucket.WaitAsync(minutes: 5);
 
-        Assert.Matches(@"freeing them needs [\d.]+ KiB more capacity", FindReason(bucket, "s3_network_full"));
+        Assert.Matches(@"freeing them needs [\d.]+ KiB more capacity", FindReason(bucket, Problems.S3NetworkFull));
         await bucket.DeleteAsync("400000");
         Assert.InRange((await FillAsync(bucket, "b")).Count, keys.Count / 4, keys.Count);
         await AssertReadsAsync(bucket, kept);
@@ -131,10 +132,11 @@ public sealed class RoomTests(Networks networks)
         await bucket.WaitAsync(minutes: 5);
 
         Assert.InRange((await bucket.GetStatusAsync()).EpochsCovered!.Value, 14UL, 45UL);
-        Assert.Contains("14 days", FindReason(bucket, "s3_maintenance_failing"), StringComparison.Ordinal);
+        Assert.Contains("14 days", FindReason(bucket, Problems.S3MaintenanceFailing), StringComparison.Ordinal);
     }
 
-    private static string? FindReason(TestBucket bucket, string problem) => bucket.Service<HealthRegistry>().FindReason(problem);
+    private static string? FindReason(TestBucket bucket, ProblemKind problem) =>
+        bucket.Service<HealthRegistry>().FindReason(problem);
 
     private static byte[] ContentOf(string key, int bytes = FileBytes) =>
         TestBucket.Bytes(bytes, key.GetHashCode(StringComparison.Ordinal));

@@ -1,5 +1,6 @@
 using System.Text;
 using Walrus.Cli.Tests.S3;
+using Walrus.Client.Health;
 using Walrus.Client.S3;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -103,7 +104,7 @@ public sealed class WebhookDeliveryTests(Networks networks)
         await target.WaitForAsync(1);
         await Until("only the restore is reported", () => Reason().StartsWith("Events for the webhook 'inbox'", StringComparison.Ordinal));
 
-        string Reason() => bucket.Service<HealthRegistry>().FindReason("s3_events_undelivered") ?? "";
+        string Reason() => bucket.Service<HealthRegistry>().FindReason(Problems.S3EventsUndelivered) ?? "";
     }
 
     [Theory, InlineData(500), InlineData(503)]

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Nodes;
@@ -66,14 +67,14 @@ public sealed class ErasedSnapshotTests(Networks networks)
         BlobId[] before = await ListSnapshotsAsync(network.Services(0));
         BlobId[] files = [.. bucket.OwnedBlobs().Select(static blob => blob.BlobId)];
         await EraseAsync(network, [.. before, .. files]);
-        bucket.Service<HealthRegistry>().Report(new Problem(problem), "These may be the wrong disks.");
+        bucket.Service<HealthRegistry>().Report(Problems.Get(problem), "These may be the wrong disks.");
 
         Assert.Equal(before, (await CheckAsync(bucket))[..^1]);
 
         // A second check must also delete nothing, even though the snapshot from the first check is intact.
         Assert.Equal(before, (await CheckAsync(bucket))[..^1]);
 
-        bucket.Service<HealthRegistry>().Report(new Problem(problem), null);
+        bucket.Service<HealthRegistry>().Report(Problems.Get(problem), null);
         Assert.DoesNotContain(await CheckAsync(bucket), before.Contains);
         Assert.Equal(files, bucket.OwnedBlobs().Select(static blob => blob.BlobId));
     }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Health;
@@ -54,7 +55,8 @@ public sealed class ShortageTests
         };
 
         await check.StepAsync(CancellationToken.None);
-        Assert.StartsWith($"The disk of /data {cause}, so writes fail.", health.FindReason("data_disk_full"), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"The disk of /data {cause}, so writes fail.", health.FindReason(Problems.DataDiskFull), StringComparison.Ordinal);
         fails = false;
         await check.StepAsync(CancellationToken.None);
         Assert.Empty(health.Check());

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
@@ -134,7 +135,7 @@ public sealed class OldCommitLogTests
     {
         JsonElement history = JsonElement.Parse(await gateway.GetStringAsync("/v1/network/history", Test));
         IncidentBody[] incidents = ApiJson.Read<HistoryBody>(history).Incidents;
-        return incidents.Where(static incident => incident.Problem == IncidentBody.Crashed).Sum(static crash => crash.Count);
+        return incidents.Where(static incident => incident.Problem == Problems.ServerCrashed.Name).Sum(static crash => crash.Count);
     }
 
     private static string ContentOf(string path) => string.Concat(Enumerable.Repeat(path, path is Large or Last ? 30_000 : 10));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Server.Tests.Backups;
 using Walrus.Testing;
@@ -35,7 +36,7 @@ public sealed class ProbeTests : IAsyncLifetime
         await UntilProbeSaysAsync("Not ready: the node has been well for less than 20 seconds");
         await Until("the node is ready", async () => await ProbeAsync(node, "/health/ready") == HttpStatusCode.OK);
 
-        Report(new Problem("disk_missing"));
+        Report(Problems.DiskMissing);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await ProbeAsync(node, "/health/ready"));
 
         Task UntilProbeSaysAsync(string text) => Until($"the probe says '{text}'", async () =>
@@ -51,7 +52,8 @@ public sealed class ProbeTests : IAsyncLifetime
         foreach (string probe in (string[])["live", "ready", "cluster", "cluster/read"])
             Assert.Equal(HttpStatusCode.OK, await ProbeAsync(_network.S3Url, $"/minio/health/{probe}"));
 
-        Report(new Problem("test", ListenerRoles.S3));
+        // The server would clear any problem of the catalog, because it does not have it.
+        Report(new ProblemKind("test", Risk.None) { Title = new("", ""), Cause = "", Remedy = "", Stops = ListenerRoles.S3 });
         Assert.Equal(HttpStatusCode.OK, await ProbeAsync(_network.S3Url, "/minio/health/live"));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await ProbeAsync(_network.S3Url, "/minio/health/ready"));
 

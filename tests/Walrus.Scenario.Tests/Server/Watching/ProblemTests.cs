@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Walrus.Client.Health;
 using Walrus.Core.Messages;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
@@ -50,8 +51,8 @@ public sealed class ProblemTests : IAsyncLifetime
             Assert.Equal(problems, $"{NamesOn(gateway.Board)} | {NamesOn(node.Board)}");
         }
 
-        ActiveProblem cutOff = Assert.Single(gateway.Board.Check(), static active => active.Problem.Stops != ListenerRoles.None);
-        Assert.Equal(ListenerRoles.Gateway | ListenerRoles.S3, cutOff.Problem.Stops);
+        ActiveProblem cutOff = Assert.Single(gateway.Board.Check(), static active => active.Problem.Kind.Stops != ListenerRoles.None);
+        Assert.Equal(ListenerRoles.Gateway | ListenerRoles.S3, cutOff.Problem.Kind.Stops);
         Assert.Contains("reaches only 3 of 12 shards", cutOff.Reason, StringComparison.Ordinal);
         Assert.Contains("node-1 at http://node-1.test", cutOff.Reason, StringComparison.Ordinal);
 

@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Committees;
+using Walrus.Client.Health;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -89,7 +90,7 @@ public sealed class ReleaseProblemTests
         await Assert.ThrowsAsync<LedgerBehindException>(() => replica.RequireCaughtUpAsync(Cancel));
 
         ActiveProblem problem = Assert.Single(await FindProblemsAsync(network.Services(0), replica));
-        Assert.Equal(new ActiveProblem(new Problem("upgrade_required"), behind.Message), problem);
+        Assert.Equal(new ActiveProblem(Problems.UpgradeRequired, behind.Message), problem);
         byte[] sliver = await ReadSliverAsync(network, network.Ledger, blob.BlobId);
         Assert.NotEmpty(sliver);
         Assert.Equal(sliver, await ReadSliverAsync(network, replica, blob.BlobId));
