@@ -17,6 +17,7 @@ internal sealed class ServerCommand
     {
         _root.Subcommands.Add(OpenApiCommand.Create());
         _root.Subcommands.Add(OptionsPage.CreateCommand());
+        _root.Subcommands.Add(HealthPage.CreateCommand());
         _root.Subcommands.Add(DevelopmentDeployment.CreateCommand());
         _arguments = new ServerArguments(_root, isShown: static _ => true);
     }
