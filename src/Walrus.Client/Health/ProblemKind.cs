@@ -10,9 +10,6 @@ internal sealed class ProblemKind(string name, Risk risk)
 
     public required ProblemTitle Title { get; init; }
 
-    /// <summary>The sentence that the overview and the status show in place of the name, if there is one.</summary>
-    public string? Summary { get; init; }
-
     /// <summary>When it is reported, in Markdown. Only docs/reference/health.md shows this, and links are relative to that page.</summary>
     public required string Cause { get; init; }
 

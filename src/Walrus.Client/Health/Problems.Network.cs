@@ -5,8 +5,7 @@ internal static partial class Problems
 {
     public static readonly ProblemKind BlobsUnreadable = new("blobs_unreadable", Risk.LosesData)
     {
-        Title = new("The network has unreadable blobs", "The network had unreadable blobs"),
-        Summary = "Some blobs cannot be read.",
+        Title = new("Some blobs cannot be read", "Some blobs could not be read"),
         Cause = "A node has to heal a blob that cannot be read. "
             + "Or so many shards have lost slivers that blobs may be unreadable, and their repair is still checking.",
         Remedy = "Bring back any missing disks and nodes. Otherwise those blobs are lost: delete them, or let them expire. "
@@ -17,10 +16,9 @@ internal static partial class Problems
         Grace = TimeSpan.FromSeconds(10),
     };
 
-    public static readonly ProblemKind CompactAtRisk = new("compact_at_risk", Risk.Unknown)
+    public static readonly ProblemKind CompactAtRisk = new("compact_at_risk", Risk.LosesData)
     {
         Title = new("The redundancy of compact or balanced blobs is used up", "The redundancy of compact or balanced blobs was used up"),
-        Summary = "Compact or balanced blobs may not survive another failure.",
         Cause = "So many disks or nodes are down or healing that [compact or balanced blobs](../run/encodings.md) are unreadable, or would "
             + "be without one more.",
         Remedy = "Pause any rollout. Start the nodes that the log names, and let them heal.",
@@ -31,7 +29,7 @@ internal static partial class Problems
         IsJudgedByOverview = true,
     };
 
-    public static readonly ProblemKind NodesDown = new("nodes_down", Risk.Unknown)
+    public static readonly ProblemKind NodesDown = new("nodes_down", Risk.WeakensProtection)
     {
         Title = new("{node} is down", "{node} was down"),
         Cause = "A node does not respond at its URL, or a different node responds there.",
@@ -45,10 +43,9 @@ internal static partial class Problems
         IsJudgedByOverview = true,
     };
 
-    public static readonly ProblemKind NodesImpaired = new("nodes_impaired", Risk.Unknown)
+    public static readonly ProblemKind NodesImpaired = new("nodes_impaired", Risk.WeakensProtection)
     {
         Title = new("{node} is unable to vote or store", "{node} was unable to vote or store"),
-        Summary = "Some nodes respond, but count as failed.",
         Cause = "Another node responds, but [cannot vote or store](../run/operators.md#watch-the-network), so it counts as failed.",
         Remedy = "Tell the node's operator. `walrus status` shows what is wrong with it.",
         Reporter = "gateway, S3, dashboard; all if the committee orders",
@@ -58,7 +55,7 @@ internal static partial class Problems
         IsJudgedByOverview = true,
     };
 
-    public static readonly ProblemKind NoQuorum = new("no_quorum", Risk.Unknown)
+    public static readonly ProblemKind NoQuorum = new("no_quorum", Risk.WeakensProtection)
     {
         Title = new("The server has too few nodes to store", "The server had too few nodes to store"),
         Cause = "The process reaches too few nodes to store. A node that is cut off reports this.",
@@ -68,7 +65,7 @@ internal static partial class Problems
         IsJudgedByOverview = true,
     };
 
-    public static readonly ProblemKind CutOff = new("cut_off", Risk.Unknown)
+    public static readonly ProblemKind CutOff = new("cut_off", Risk.WeakensProtection)
     {
         Title = new("The server has too few nodes to read", "The server had too few nodes to read"),
         Cause = "The process reaches too few nodes to read.",
@@ -80,9 +77,9 @@ internal static partial class Problems
         IsJudgedByOverview = true,
     };
 
-    public static readonly ProblemKind ChallengeMissed = new("challenge_missed", Risk.Unknown)
+    public static readonly ProblemKind ChallengeMissed = new("challenge_missed", Risk.None)
     {
-        Title = new("A storage challenge was missed", "A storage challenge was missed"),
+        Title = new("A storage challenge has been missed", "A storage challenge was missed"),
         Cause = "The storage challenge of this epoch or the last was not held: too few nodes took part in time, or the epoch is too short "
             + "for the sampled blobs. Nothing was proven, and no node loses its reward.",
         Remedy = "Check that all nodes run, and check their load and their clocks. This ends with the next challenge.",
@@ -90,7 +87,7 @@ internal static partial class Problems
         IsJudgedByOverview = true,
     };
 
-    public static readonly ProblemKind EpochOverdue = new("epoch_overdue", Risk.Unknown)
+    public static readonly ProblemKind EpochOverdue = new("epoch_overdue", Risk.None)
     {
         Title = new("The epoch is overdue", "The epoch was overdue"),
         Cause = "No process has taken the epoch's next step.",
@@ -101,9 +98,9 @@ internal static partial class Problems
         Basis = Basis.Ledger,
     };
 
-    public static readonly ProblemKind ShardsOverdue = new("shards_overdue", Risk.Unknown)
+    public static readonly ProblemKind ShardsOverdue = new("shards_overdue", Risk.WeakensProtection)
     {
-        Title = new("The epoch is overdue", "The epoch was overdue"),
+        Title = new("Shards are taking too long to move", "Shards were taking too long to move"),
         Cause = "Shards have been moving for longer than an epoch.",
         Remedy = "Start the nodes that the log names.",
         Manual = "reference/failures.md#when-shards-take-too-long-to-move",
@@ -111,7 +108,7 @@ internal static partial class Problems
         Basis = Basis.Ledger,
     };
 
-    public static readonly ProblemKind CapacityLow = new("capacity_low", Risk.Unknown)
+    public static readonly ProblemKind CapacityLow = new("capacity_low", Risk.None)
     {
         Title = new("The network's capacity is nearly sold out", "The network's capacity was nearly sold out"),
         Cause = "90% of the network's capacity is sold. A process with the role `s3` does not count the space that S3 can reuse.",
@@ -121,9 +118,9 @@ internal static partial class Problems
         Basis = Basis.Ledger,
     };
 
-    public static readonly ProblemKind RulesOutdated = new("rules_outdated", Risk.Unknown)
+    public static readonly ProblemKind RulesOutdated = new("rules_outdated", Risk.WeakensProtection)
     {
-        Title = new("{subject} has the problem rules_outdated", "{subject} had the problem rules_outdated"),
+        Title = new("The network runs on outdated rules", "The network ran on outdated rules"),
         Cause = "The network has not adopted the feature `OpenNetwork`, or over two thirds of the shards run release 1.2 and it lacks the "
             + "rules of that release. Only production networks with several operators, or whose committee orders, report this.",
         Remedy = "Vote for the new rules, as `walrus status` says.",
@@ -137,10 +134,9 @@ internal static partial class Problems
         HasPublicReason = true,
     };
 
-    public static readonly ProblemKind RunningOut = new("running_out", Risk.Unknown)
+    public static readonly ProblemKind RunningOut = new("running_out", Risk.WeakensProtection)
     {
-        Title = new("The outlook has a warning", "The outlook had a warning"),
-        Summary = "The outlook has a warning.",
+        Title = new("Space, funds or paid time are running out", "Space, funds or paid time were running out"),
         Cause = "A disk, the capacity or an account [runs out](../run/monitoring.md#what-runs-out-first) within 28 days, or renewals are "
             + "at risk.",
         Remedy = "Run `walrus status`, which says what runs out, when, and what to do. Blobs expire if their renewals cannot be paid.",

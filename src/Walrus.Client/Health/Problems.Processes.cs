@@ -3,7 +3,7 @@ namespace Walrus.Client.Health;
 // The problems of a process and its cluster, and the events in its life.
 internal static partial class Problems
 {
-    public static readonly ProblemKind ClockWrong = new("clock_wrong", Risk.Unknown)
+    public static readonly ProblemKind ClockWrong = new("clock_wrong", Risk.WeakensProtection)
     {
         Title = new("The clock is wrong", "The clock was wrong"),
         Cause = "The machine's clock has jumped, or disagrees with other machines or the ledger.",
@@ -11,7 +11,7 @@ internal static partial class Problems
         IsLogged = false,
     };
 
-    public static readonly ProblemKind JobFailing = new("job_failing", Risk.Unknown)
+    public static readonly ProblemKind JobFailing = new("job_failing", Risk.WeakensProtection)
     {
         Title = new("A background job is failing", "A background job was failing"),
         Cause = "A background job keeps failing.",
@@ -19,23 +19,22 @@ internal static partial class Problems
         Grace = TimeSpan.FromMinutes(1),
     };
 
-    public static readonly ProblemKind OutlookFailing = new("outlook_failing", Risk.LosesData)
+    public static readonly ProblemKind OutlookFailing = new("outlook_failing", Risk.None)
     {
-        Title = new("{subject} has the problem outlook_failing", "{subject} had the problem outlook_failing"),
-        Summary = "The outlook cannot be updated.",
+        Title = new("The outlook cannot be updated", "The outlook could not be updated"),
         Cause = "Part of the [outlook](../run/monitoring.md#what-runs-out-first) cannot be read, or its history cannot be saved.",
         Remedy = "Fix the cause that the log names. Until then, you may not be warned when space or funds run out.",
         Grace = TimeSpan.FromMinutes(1),
     };
 
-    public static readonly ProblemKind ClusterNotJoined = new("cluster_not_joined", Risk.Unknown)
+    public static readonly ProblemKind ClusterNotJoined = new("cluster_not_joined", Risk.FailsRequests)
     {
-        Title = new("{subject} has the problem cluster_not_joined", "{subject} had the problem cluster_not_joined"),
+        Title = new("The server cannot join its cluster", "The server could not join its cluster"),
         Cause = "The starting process cannot reach a running member, so it waits. Its nodes serve only reads.",
         Remedy = "Check the network and the firewall to the hosts that the log names.",
     };
 
-    public static readonly ProblemKind PeerUnreachable = new("peer_unreachable", Risk.Unknown)
+    public static readonly ProblemKind PeerUnreachable = new("peer_unreachable", Risk.FailsRequests)
     {
         Title = new("Part of the cluster is unreachable", "Part of the cluster was unreachable"),
         Cause = "Other processes of the cluster do not respond.",
@@ -44,9 +43,9 @@ internal static partial class Problems
         FollowsFrom = Outage.OfAnyNode,
     };
 
-    public static readonly ProblemKind MembershipUnreadable = new("membership_unreadable", Risk.Unknown)
+    public static readonly ProblemKind MembershipUnreadable = new("membership_unreadable", Risk.FailsRequests)
     {
-        Title = new("{subject} has the problem membership_unreadable", "{subject} had the problem membership_unreadable"),
+        Title = new("The cluster's membership table cannot be read", "The cluster's membership table could not be read"),
         Cause = "The process cannot read the cluster's membership table.",
         Remedy = "Check the server's connection to PostgreSQL or Redis.",
 
@@ -56,33 +55,33 @@ internal static partial class Problems
         IsLogged = false,
     };
 
-    public static readonly ProblemKind DatabaseConnections = new("database_connections", Risk.Unknown)
+    public static readonly ProblemKind DatabaseConnections = new("database_connections", Risk.FailsRequests)
     {
-        Title = new("{subject} has the problem database_connections", "{subject} had the problem database_connections"),
+        Title = new("PostgreSQL allows too few connections", "PostgreSQL allowed too few connections"),
         Cause = "PostgreSQL allows fewer connections than the processes [may need](limits.md#database-connections).",
         Remedy = "Raise `max_connections`, or lower `Maximum Pool Size`.",
     };
 
-    public static readonly ProblemKind CertificateExpired = new("certificate_expired", Risk.Unknown)
+    public static readonly ProblemKind CertificateExpired = new("certificate_expired", Risk.FailsRequests)
     {
-        Title = new("{subject} has the problem certificate_expired", "{subject} had the problem certificate_expired"),
+        Title = new("The TLS certificate has expired", "The TLS certificate had expired"),
         Cause = "The certificate of `--tls-cert` has expired, so clients refuse it.",
         Remedy = "Renew the certificate.",
         Manual = "run/security.md#renew-the-certificate",
         Reporter = "gateway, S3, dashboard",
     };
 
-    public static readonly ProblemKind CertificateExpiring = new("certificate_expiring", Risk.Unknown)
+    public static readonly ProblemKind CertificateExpiring = new("certificate_expiring", Risk.None)
     {
-        Title = new("{subject} has the problem certificate_expiring", "{subject} had the problem certificate_expiring"),
+        Title = new("The TLS certificate is about to expire", "The TLS certificate was about to expire"),
         Cause = "Less than 14 days and less than a sixth of its lifetime are left.",
         Remedy = "Renew the certificate, and check the tool that should have done so.",
         Reporter = "gateway, S3, dashboard",
     };
 
-    public static readonly ProblemKind CertificateReloadFailed = new("certificate_reload_failed", Risk.Unknown)
+    public static readonly ProblemKind CertificateReloadFailed = new("certificate_reload_failed", Risk.None)
     {
-        Title = new("{subject} has the problem certificate_reload_failed", "{subject} had the problem certificate_reload_failed"),
+        Title = new("The new TLS certificate cannot be loaded", "The new TLS certificate could not be loaded"),
         Cause = "The PEM files have changed and are unusable. The previous certificate stays in use.",
         Remedy = "Correct the PEM files. The previous certificate stays in use.",
         Reporter = "gateway, S3, dashboard",
@@ -91,41 +90,43 @@ internal static partial class Problems
         Grace = TimeSpan.FromSeconds(3),
     };
 
-    public static readonly ProblemKind DashboardFailing = new("dashboard_failing", Risk.Unknown)
+    public static readonly ProblemKind DashboardFailing = new("dashboard_failing", Risk.None)
     {
-        Title = new("{subject} has the problem dashboard_failing", "{subject} had the problem dashboard_failing"),
+        Title = new("The dashboard cannot update its pages", "The dashboard could not update its pages"),
         Cause = "An open page cannot be updated.",
         Remedy = "Fix the cause that the log names. Until then, rely on `walrus status`.",
         Reporter = "dashboard",
     };
 
-    public static readonly ProblemKind SignInProviderUnreachable = new("sign_in_provider_unreachable", Risk.Unknown)
+    public static readonly ProblemKind SignInProviderUnreachable = new("sign_in_provider_unreachable", Risk.FailsRequests)
     {
-        Title = new("{subject} has the problem sign_in_provider_unreachable", "{subject} had the problem sign_in_provider_unreachable"),
+        Title = new("The dashboard cannot reach its sign-in provider", "The dashboard could not reach its sign-in provider"),
         Cause = "The dashboard has not been able to fetch the OpenID provider's configuration since it started.",
         Remedy = "Check `--oidc-authority`, and that the provider runs.",
         Reporter = "dashboard",
     };
 
-    public static readonly ProblemKind ServerStopped = new("server_stopped", Risk.Unknown)
+    public static readonly ProblemKind ServerStopped = new("server_stopped", Risk.None)
     {
-        Title = new("The server was restarted", "The server was restarted"),
+        Title = new("The server is being restarted", "The server was restarted"),
         Cause = "The server was stopped in an orderly way, and started again.",
         Remedy = "If nobody meant to restart it, see the log for who stopped it. Otherwise do nothing.",
         IsEvent = true,
     };
 
-    public static readonly ProblemKind ServerCrashed = new("server_crashed", Risk.Unknown)
+    public static readonly ProblemKind ServerCrashed = new("server_crashed", Risk.None)
     {
-        Title = new("The server crashed or lost power, and was started again", "The server crashed or lost power, and was started again"),
+        Title = new("The server has crashed or lost power", "The server crashed or lost power, and was started again"),
         Cause = "The server started, and its last run had not ended in an orderly way.",
         Remedy = "Look for the cause in the system's log and at the end of the server's. Any damage is reported as a problem of its own.",
         IsEvent = true,
     };
 
-    public static readonly ProblemKind Restored = new("restored", Risk.Unknown)
+    public static readonly ProblemKind Restored = new("restored", Risk.LosesData)
     {
-        Title = new("The server was restored from a backup or from its disks", "The server was restored from a backup or from its disks"),
+        Title = new(
+            "The server is being restored from a backup or from its disks",
+            "The server was restored from a backup or from its disks"),
         Cause = "The server started after a restore or a recovery.",
         Remedy = "Changes after the restored state are gone. Run `walrus s3 verify`, store again what is missing, and take a new backup.",
         Manual = "run/backup.md#what-you-get-back",

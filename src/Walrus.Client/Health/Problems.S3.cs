@@ -5,8 +5,7 @@ internal static partial class Problems
 {
     public static readonly ProblemKind S3ObjectsLost = new("s3_objects_lost", Risk.LosesData)
     {
-        Title = new("{subject} has the problem s3_objects_lost", "{subject} had the problem s3_objects_lost"),
-        Summary = "S3 has lost objects.",
+        Title = new("S3 has lost objects", "S3 had lost objects"),
         Cause = "The ledger lacks blobs that objects need, or restored names lack versions in compliance mode.",
         Remedy = "List them with `walrus s3 verify`, and store them again or delete them. "
             + "`walrus s3 restore --locked` brings back versions in compliance mode.",
@@ -16,8 +15,7 @@ internal static partial class Problems
 
     public static readonly ProblemKind S3BlobsOverdue = new("s3_blobs_overdue", Risk.LosesData)
     {
-        Title = new("{subject} has the problem s3_blobs_overdue", "{subject} had the problem s3_blobs_overdue"),
-        Summary = "S3's blobs were not renewed in time.",
+        Title = new("S3's blobs have not been renewed in time", "S3's blobs were not renewed in time"),
         Cause = "[Nothing has renewed](s3.md#without-the-database) S3's blobs in time, so they will expire or have expired.",
         Remedy = "Start S3, fund its account, and restore its database, before the deadline in `walrus status`. "
             + "If you no longer need S3, move `buckets.key` away and restart.",
@@ -26,17 +24,16 @@ internal static partial class Problems
 
     public static readonly ProblemKind S3FundsLow = new("s3_funds_low", Risk.LosesData)
     {
-        Title = new("{subject} has the problem s3_funds_low", "{subject} had the problem s3_funds_low"),
-        Summary = "S3's account is running low.",
+        Title = new("S3's account is running low", "S3's account was running low"),
         Cause = "The account cannot keep its objects for 28 more days. Stores stop at 14.",
         Remedy = "Send WAL to the account. Objects expire when it cannot pay for their renewal.",
         Reporter = "S3",
         Basis = Basis.Ledger,
     };
 
-    public static readonly ProblemKind S3RefillOff = new("s3_refill_off", Risk.Unknown)
+    public static readonly ProblemKind S3RefillOff = new("s3_refill_off", Risk.WeakensProtection)
     {
-        Title = new("{subject} has the problem s3_refill_off", "{subject} had the problem s3_refill_off"),
+        Title = new("S3's account gets no refills", "S3's account got no refills"),
         Cause = "The treasury's key file is damaged or unreadable, so the account gets no [refills](../run/spending.md#refills-for-s3).",
         Remedy = "Restore the treasury's key file, or set `--s3-refill 0` and fund the account yourself. Then restart.",
         Reporter = "S3",
@@ -44,8 +41,7 @@ internal static partial class Problems
 
     public static readonly ProblemKind S3Off = new("s3_off", Risk.LosesData)
     {
-        Title = new("{subject} has the problem s3_off", "{subject} had the problem s3_off"),
-        Summary = "S3 is off, so nothing renews its objects.",
+        Title = new("S3 is off, so nothing renews its objects", "S3 was off, so nothing renewed its objects"),
         Cause = "`buckets.key` is missing or unreadable, or `--roles` names S3 and it has no folder for its names or its key.",
         Remedy = "Restore `buckets.key`, or give S3 the folder that the log asks for. Then restart.",
         Reporter = "S3",
@@ -54,7 +50,6 @@ internal static partial class Problems
     public static readonly ProblemKind S3MaintenanceFailing = new("s3_maintenance_failing", Risk.LosesData)
     {
         Title = new("S3's maintenance is failing", "S3's maintenance was failing"),
-        Summary = "S3's maintenance is failing.",
         Cause = "Packing, extending, deleting or a snapshot fails.",
         Remedy = "Fix the cause that the log names. Maintenance renews the objects, and saves their names on the network.",
         Reporter = "S3",
@@ -64,7 +59,6 @@ internal static partial class Problems
     public static readonly ProblemKind S3DatabaseDown = new("s3_database_down", Risk.LosesData)
     {
         Title = new("S3's database is unavailable", "S3's database was unavailable"),
-        Summary = "S3 cannot read its database.",
         Cause = "S3's database is unreachable, belongs to another `buckets.key`, or was written by a newer release.",
         Remedy = "Check the database and its connection string. It holds the objects' names, and the newest small objects.",
         Reporter = "S3",
@@ -76,7 +70,6 @@ internal static partial class Problems
     public static readonly ProblemKind S3DatabaseOutdated = new("s3_database_outdated", Risk.LosesData)
     {
         Title = new("S3's database is empty or outdated", "S3's database was empty or outdated"),
-        Summary = "S3's database is lost or outdated.",
         Cause = "The network has a newer snapshot than the database, a [recovery copy](../run/recovery.md) has newer changes, or the "
             + "database is empty and the snapshots have [expired](s3.md#without-the-database).",
         Remedy = "Put the right database back, or run `walrus s3 restore`.",
@@ -84,15 +77,15 @@ internal static partial class Problems
         Stops = ListenerRoles.S3,
     };
 
-    public static readonly ProblemKind S3DatabaseReadOnly = new("s3_database_read_only", Risk.Unknown)
+    public static readonly ProblemKind S3DatabaseReadOnly = new("s3_database_read_only", Risk.FailsRequests)
     {
-        Title = new("{subject} has the problem s3_database_read_only", "{subject} had the problem s3_database_read_only"),
+        Title = new("S3's database takes no writes", "S3's database took no writes"),
         Cause = "Writes to the database fail.",
         Remedy = "Check the database's disk, and its synchronous standby.",
         Reporter = "S3",
     };
 
-    public static readonly ProblemKind S3NamesLoading = new("s3_names_loading", Risk.Unknown)
+    public static readonly ProblemKind S3NamesLoading = new("s3_names_loading", Risk.FailsRequests)
     {
         Title = new("S3 is loading its names from the disks", "S3 was loading its names from the disks"),
         Cause = "The first start after a [recovery](../run/recovery.md) is loading the objects' names. This is not logged.",
@@ -104,7 +97,7 @@ internal static partial class Problems
         IsLogged = false,
     };
 
-    public static readonly ProblemKind S3NetworkFull = new("s3_network_full", Risk.Unknown)
+    public static readonly ProblemKind S3NetworkFull = new("s3_network_full", Risk.FailsRequests)
     {
         Title = new("The server is full", "The server was full"),
         Cause = "An upload found no [room](s3.md#room), or the reserve is gone.",
@@ -112,18 +105,17 @@ internal static partial class Problems
         Reporter = "S3",
     };
 
-    public static readonly ProblemKind S3DisksFull = new("s3_disks_full", Risk.Unknown)
+    public static readonly ProblemKind S3DisksFull = new("s3_disks_full", Risk.WeakensProtection)
     {
-        Title = new("The server is full", "The server was full"),
+        Title = new("The disks are too full for a snapshot of S3's names", "The disks were too full for a snapshot of S3's names"),
         Cause = "[Full disks](s3.md#full-disks) leave no room for a snapshot, so the last one names objects whose space was freed.",
         Remedy = "Delete more objects, or free some space on the disks.",
         Reporter = "S3",
     };
 
-    public static readonly ProblemKind S3CompactFallback = new("s3_compact_fallback", Risk.Unknown)
+    public static readonly ProblemKind S3CompactFallback = new("s3_compact_fallback", Risk.None)
     {
         Title = new("S3 is storing full blobs in compact or balanced buckets", "S3 was storing full blobs in compact or balanced buckets"),
-        Summary = "Compact or balanced buckets get full blobs for now.",
         Cause = "Compact or balanced buckets have been getting [full blobs](s3.md#compact-and-balanced-buckets) for a minute.",
         Remedy = "Bring back the node that the log names, or fix the layout of the disks. Full blobs take more space.",
         Reporter = "S3",
@@ -131,27 +123,27 @@ internal static partial class Problems
         IsExplainedByDisk = true,
     };
 
-    public static readonly ProblemKind S3WebhookFailing = new("s3_webhook_failing", Risk.Unknown)
+    public static readonly ProblemKind S3WebhookFailing = new("s3_webhook_failing", Risk.None)
     {
-        Title = new("{subject} has the problem s3_webhook_failing", "{subject} had the problem s3_webhook_failing"),
+        Title = new("A webhook is not accepting S3's events", "A webhook was not accepting S3's events"),
         Cause = "A [webhook](events.md#webhooks) does not accept its events, or has no URL.",
         Remedy = "Fix the webhook's target, or add it to `--s3-webhooks`. The events wait in a queue.",
         Reporter = "S3",
         Grace = TimeSpan.FromMinutes(1),
     };
 
-    public static readonly ProblemKind S3EventsUndelivered = new("s3_events_undelivered", Risk.Unknown)
+    public static readonly ProblemKind S3EventsUndelivered = new("s3_events_undelivered", Risk.None)
     {
-        Title = new("{subject} has the problem s3_events_undelivered", "{subject} had the problem s3_events_undelivered"),
+        Title = new("Some of S3's events have not been delivered", "Some of S3's events were not delivered"),
         Cause = "Events were set aside or lost, or may be missing after a restore.",
         Remedy = "Resend them with `walrus s3 webhook retry`. "
             + "If they are lost, compare your application with the bucket, and run `walrus s3 webhook clear`.",
         Reporter = "S3",
     };
 
-    public static readonly ProblemKind S3DeliveryStalled = new("s3_delivery_stalled", Risk.Unknown)
+    public static readonly ProblemKind S3DeliveryStalled = new("s3_delivery_stalled", Risk.None)
     {
-        Title = new("{subject} has the problem s3_delivery_stalled", "{subject} had the problem s3_delivery_stalled"),
+        Title = new("The queue of a webhook is stalled", "The queue of a webhook was stalled"),
         Cause = "The server cannot read or update a webhook's queue.",
         Remedy = "Fix the cause that the log names. The queue is in S3's database.",
         Reporter = "S3",

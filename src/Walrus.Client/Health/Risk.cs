@@ -26,7 +26,7 @@ internal static class RiskWords
     {
         Risk.None => "No data is in danger.",
         Risk.FailsRequests => "No data is in danger, but requests may fail.",
-        Risk.WeakensProtection => "Data is not in danger yet, but has less protection.",
+        Risk.WeakensProtection => "Data has less protection, so a further failure may put it in danger.",
         Risk.LosesData => "Data is lost or in danger.",
         _ => "This release cannot tell whether data is in danger.",
     };

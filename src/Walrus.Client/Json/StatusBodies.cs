@@ -275,12 +275,8 @@ internal sealed record ActiveProblemBody(
     string Name, string? Node,
     [OmitNull, Description("Only for the server's own user, on loopback, except for rules_outdated.")] string? Reason)
 {
-    public string Describe()
-    {
-        if (ProblemWords.Find(Name, Node) is { } words)
-            return Reason ?? words;
-        return Reason is not null ? $"{Name}: {Reason}" : Node is null ? Name : $"{Name} ({Node})";
-    }
+    /// <summary>Returns the reason, or the title if the reason is withheld.</summary>
+    public string Describe() => Reason ?? $"{Problems.Get(Name).Title.InPresent(Node)}.";
 
     /// <summary>Returns a copy without the problem's reason, unless anyone may see that.</summary>
     public ActiveProblemBody WithoutSecrets() => Problems.Get(Name).HasPublicReason ? this : this with { Reason = null };

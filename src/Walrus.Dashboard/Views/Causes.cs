@@ -23,9 +23,6 @@ internal sealed record Causes(Cause[] All, Notice[] Notices, OutlookBody[] Outlo
     // Further nodes get a line each, so that a large outage does not fill the page.
     private const int MaxNodes = 3;
 
-    private static readonly string[] OfDisks =
-        [.. from kind in Problems.All.Reverse() where kind.IsExplainedByDisk select kind.Name];
-
     public static Causes Of(NetworkView view)
     {
         List<Notice> left = [.. view.Notices];
@@ -34,7 +31,7 @@ internal sealed record Causes(Cause[] All, Notice[] Notices, OutlookBody[] Outlo
         {
             left.RemoveAll(notice => notice.Text == $"{trouble}.");
             string[] effects = [.. view.Nodes.Where(node => disk.Nodes.Contains(node.Name)).SelectMany(node => Take(left, node))];
-            string[] general = [.. OfDisks.Select(static name => ProblemWords.Find(name)!).Where(words => Remove(left, words))];
+            string[] general = TakeEffectsOfDisks(left);
             causes.Add(new Cause(Views.Notices.LevelOf(disk), trouble, [.. effects, .. general], disk.DescribeRemedy()) { Disk = index });
         }
 
@@ -70,6 +67,11 @@ internal sealed record Causes(Cause[] All, Notice[] Notices, OutlookBody[] Outlo
         return [.. own.Select(static notice => notice.Text)];
     }
 
-    private static bool Remove(List<Notice> notices, string start) =>
-        notices.RemoveAll(notice => notice.Text.StartsWith(start, StringComparison.Ordinal)) > 0;
+    /// <summary>Removes the notices about problems that any troubled disk explains, and returns their titles.</summary>
+    private static string[] TakeEffectsOfDisks(List<Notice> notices) =>
+    [
+        .. from kind in Problems.All
+           where kind.IsExplainedByDisk && notices.Remove(Views.Notices.OfProblem(kind))
+           select $"{kind.Title.InPresent()}.",
+    ];
 }

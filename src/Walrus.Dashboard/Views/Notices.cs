@@ -92,7 +92,8 @@ public static class Notices
         _ => Level.Warning,
     };
 
-    private static string Describe(string problem) => ProblemWords.Find(problem) ?? $"The status reports the problem {problem}.";
+    internal static Notice OfProblem(ProblemKind kind) =>
+        new(Level.Warning, $"{kind.Title.InPresent()}. {kind.Risk.Describe()} See the server log for the cause.", "status");
 
     /// <summary>Lists the nodes that still have stake, but have lost their shards through their own fault.</summary>
     private static IEnumerable<NodeFacts> ListShutOut(LedgerFacts ledger) => ledger.Nodes.Values
@@ -140,13 +141,10 @@ public static class Notices
         LedgerFacts ledger = moment.Ledger;
         if (moment.Trouble is { } trouble)
             yield return new(Level.Alarm, trouble, "epochs");
-        foreach (string threat in OutlookView.ListThreats(moment))
-            yield return Warn($"{threat} See the server log for the cause.", "status");
         foreach ((string condition, DiskBody disk) in moment.TroubledDisks)
             yield return new(LevelOf(disk), $"{condition}.", "status");
-        IEnumerable<string> others = OutlookView.ListOtherProblems(moment);
-        foreach (string problem in others.Where(problem => !IsShownByDisks(problem) && !IsShownByNodes(problem)))
-            yield return Warn($"{Describe(problem)} See the server log for the cause.", "status");
+        foreach (ProblemKind kind in OutlookView.ListProblems(moment).Where(kind => !IsShownByDisks(kind) && !IsShownByNodes(kind)))
+            yield return OfProblem(kind);
         if (ledger.SyncTimeoutMs is { } timeout && moment.Now > Words.At(timeout))
             yield return new(Level.Alarm, TransferTimedOut, "epochs");
         if (ledger.Status.EndMs is { } end && moment.Now > Words.At(end) + Late)
@@ -161,10 +159,10 @@ public static class Notices
         if (ledger.Next is null)
             yield return new(Level.Warning, "No committee can be chosen for the next epoch: no node has stake.", "epochs");
 
-        bool IsShownByDisks(string problem) => moment.TroubledDisks.Any(static entry => entry.Disk.Rebuild is null)
-            && (problem == Problems.NodeDisk.Name || Problems.Get(problem).IsDiskState);
+        bool IsShownByDisks(ProblemKind kind) => moment.TroubledDisks.Any(static entry => entry.Disk.Rebuild is null)
+            && (kind == Problems.NodeDisk || kind.IsDiskState);
 
-        bool IsShownByNodes(string problem) => problem == Problems.NodeIdle.Name && ListShutOut(ledger).Any();
+        bool IsShownByNodes(ProblemKind kind) => kind == Problems.NodeIdle && ListShutOut(ledger).Any();
 
         static Notice Warn(string text, string link = "epochs") => new(Level.Warning, text, link);
     }

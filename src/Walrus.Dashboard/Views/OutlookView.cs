@@ -32,12 +32,12 @@ internal static class OutlookView
         return [.. all.Intersect([.. forOperator, .. forUsers, .. unsavedKeys])];
     }
 
-    public static IEnumerable<string> ListThreats(NetworkMoment moment) =>
-        from kind in moment.Problems.Distinct().Select(Problems.Get) where kind.Risk == Risk.LosesData select kind.Summary!;
-
-    /// <summary>Lists the problems that make the status Degraded and are not reported elsewhere on the overview.</summary>
-    public static IEnumerable<string> ListOtherProblems(NetworkMoment moment) =>
-        moment.Problems.Distinct().Where(static name => Problems.Get(name) is { Risk: not Risk.LosesData, IsJudgedByOverview: false });
+    /// <summary>Lists the reported problems that the overview cannot judge for itself, the worst first.</summary>
+    public static IEnumerable<ProblemKind> ListProblems(NetworkMoment moment) =>
+        from kind in moment.Problems.Distinct().Select(Problems.Get)
+        where !kind.IsJudgedByOverview
+        orderby kind.Risk descending
+        select kind;
 
     /// <summary>Returns the headline for a network whose nodes hold their data.</summary>
     public static (Level Level, string Headline) Judge(NetworkMoment moment, bool canWrite)
@@ -48,7 +48,8 @@ internal static class OutlookView
         // Skip redundancy entries, because the caller evaluates redundancy from newer probes.
         OutlookBody[] urgent = [.. outlook.Where(static entry => entry.NeedsOperator() && entry.Kind != OutlookBody.Redundancy)];
         Level level = urgent.Select(LevelOf).Append(Level.Warning).Max();
-        if (urgent.Any(static entry => entry.LosesData) || ListThreats(moment).Any())
+        Risk? worst = ListProblems(moment).FirstOrDefault()?.Risk;
+        if (urgent.Any(static entry => entry.LosesData) || worst == Risk.LosesData)
             return (level, "Your data is at risk");
 
         // Report any expiring content, because the server cannot know whether the viewer owns it.
@@ -57,8 +58,7 @@ internal static class OutlookView
         string? weakness = moment.Status?.Ledger.Database == "memory" ? "a restart loses it"
             : moment.DiskTolerance is { Reads: <= 0 } ? "a disk failure can lose it"
             : null;
-        bool hasProblems = ListOtherProblems(moment).Any();
-        bool isSafe = expiring is null && !isIncomplete && !hasProblems && weakness is null && !moment.Layout.IsIncomplete;
+        bool isSafe = expiring is null && !isIncomplete && worst is null && weakness is null && !moment.Layout.IsIncomplete;
         if (!canWrite)
             return (level, isSafe ? "Your data is safe, but writes are unavailable" : "Writes are unavailable");
         if (moment.Layout.HasDiskOut)
@@ -67,8 +67,8 @@ internal static class OutlookView
             return (level, first.Kind is "account" or "gas" ? "Funds are running out" : "Space is running out");
         if (urgent is not [])
             return (level, "A webhook is falling behind");
-        if (hasProblems)
-            return (Level.Warning, "The server needs attention");
+        if (worst is { } risk)
+            return (Level.Warning, HeadlineOf(risk));
         if (moment.Layout.IsIncomplete)
             return (Level.Notice, "Lost data is being rebuilt");
         if (isIncomplete)
@@ -81,4 +81,11 @@ internal static class OutlookView
         string subject = expiring.Kind == "endowment" ? "An endowment" : $"A {expiring.Kind}";
         return (Level.Notice, $"{subject} {(expiring.SecondsLeft == 0 ? "has expired" : "expires soon")}");
     }
+
+    private static string HeadlineOf(Risk risk) => risk switch
+    {
+        Risk.WeakensProtection => "Your data has less protection",
+        Risk.FailsRequests => "Some requests may fail",
+        _ => "The server needs attention",
+    };
 }

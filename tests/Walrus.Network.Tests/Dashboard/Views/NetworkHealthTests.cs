@@ -98,14 +98,26 @@ public sealed class NetworkHealthTests
         Assert.Equal("Writes are unavailable", NetworkHealth.Of(Ledger.Take(0, 1, 2, 3) with { DiskTolerance = new(-1, 0) }).Headline);
 
     [Theory]
-    [InlineData("disk_failed", "The server needs attention")]
-    [InlineData("s3_names_loading", "The server needs attention")]
+    [InlineData("disk_failed", "Your data has less protection")]
+    [InlineData("s3_names_loading", "Some requests may fail")]
+    [InlineData("outlook_failing", "The server needs attention")]
+    [InlineData("of_a_later_release", "The server needs attention")]
+    [InlineData("journal_damaged", "Your data is at risk")]
     [InlineData("s3_database_outdated", "Your data is at risk")]
     public void A_problem_in_the_status_changes_the_headline_and_adds_a_notice(string problem, string headline)
     {
         NetworkMoment moment = Ledger.Take() with { Problems = [problem] };
         Assert.Equal(headline, NetworkHealth.Of(moment).Headline);
         Assert.Single(Notices.Of(moment), static notice => notice.Link == "status");
+    }
+
+    [Fact]
+    public void The_worst_risk_decides_the_headline_and_comes_first()
+    {
+        NetworkMoment moment = Ledger.Take() with { Problems = ["outlook_failing", "recovery_behind", "spool_full"] };
+        Assert.Equal("Your data has less protection", NetworkHealth.Of(moment).Headline);
+        Notice first = Notices.Of(moment).First(static notice => notice.Link == "status");
+        Assert.StartsWith("No disk has a current recovery copy. ", first.Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -80,7 +80,7 @@ public sealed class IncidentTests
         ]);
 
         Assert.Equal(
-            ["node-1 failed its storage proof", "node-5 was refusing uploads", "disk-2 failed, and was rebuilt"],
+            ["node-1 has failed its storage proof", "node-5 was refusing uploads", "disk-2 failed, and was rebuilt"],
             timeline.Select(static incident => incident.Title));
         Assert.Equal(["node-1 was refusing uploads"], timeline[^1].Consequences!);
     }

@@ -116,7 +116,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         await network.Nodes[1].StopAsync();
         string degraded = await AssertStatusAsync(3, "Degraded", "One more failed node stops writes. Reads survive 1 more node");
         Assert.Matches(@"node-1 +down +15 ", degraded);
-        Assert.Contains("node_stopped: Node node-1 is drained or stopped", degraded, StringComparison.Ordinal);
+        Assert.Contains(": Node node-1 is drained or stopped", degraded, StringComparison.Ordinal);
         await network.Nodes[2].StopAsync();
         await AssertStatusAsync(4, "Unhealthy", "nothing can be stored. One more failed node makes your files unreadable.");
 

@@ -40,7 +40,7 @@ public sealed class ProofHistoryTests : BunitContext
         Assert.Equal("9 of 12 shards hold their data", overview.Find(".gauge text").TextContent);
         Assert.Equal("node-3 failed its storage proof in epoch 2", Assert.Single(overview.FindAll(".cause .headline")).TextContent.Trim());
         Assert.Contains("node-3 failed,", overview.Find(".last p").TextContent, StringComparison.Ordinal);
-        Assert.Matches(@"node-3 failed its storage proof\s+ongoing", overview.Find(".timeline h3").TextContent);
+        Assert.Matches(@"node-3 has failed its storage proof\s+ongoing", overview.Find(".timeline h3").TextContent);
         IRenderedComponent<Epochs> epochs = Show<Epochs>(view);
         await epochs.WaitForElementAsync(".grid");
         Assert.Equal(["epochs/1", "epochs/2"], epochs.FindAll(".grid .is-failed").Select(static cell => cell.GetAttribute("href")));
