@@ -1,5 +1,7 @@
 using Bunit;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Dashboard.Pages;
+using Walrus.Grains.Health;
 using Walrus.Testing;
 
 namespace Walrus.Dashboard.Tests.Pages;
@@ -17,6 +19,21 @@ public sealed class StatusPageTests(LiveNetwork live) : PageContext(live)
         Assert.Contains("outlook", page.FindAll("[aria-labelledby=jobs] tbody th").Select(static name => name.TextContent));
         Assert.Contains("survive", page.Find("header .margin").TextContent, StringComparison.Ordinal);
         Assert.Matches(@"Stored: .*\s+On disk: .* on 10 nodes\.\s+There is room for about \d", page.Find("header").TextContent);
+    }
+
+    [Fact, Scenario]
+    public async Task The_page_shows_a_problem_by_its_title()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Silos = 1 });
+        Services.AddParts(network.Services(0), new DashboardOptions(GatewayPort: 31415));
+        await network.Nodes[3].StopAsync();
+        HealthRegistry health = network.Services(0).GetRequiredService<HealthRegistry>();
+        await Until("the stop is noticed", () => health.Check().Any(static active => active.Problem.Name == "node_stopped"));
+
+        IRenderedComponent<StatusPage> page = await ShowAsync<StatusPage>(until: "table");
+
+        string problems = page.Find("[aria-labelledby=problems]").TextContent;
+        Assert.Contains(": node-3 is stopped. See its log for details.", problems, StringComparison.Ordinal);
     }
 
     [Fact, Scenario]

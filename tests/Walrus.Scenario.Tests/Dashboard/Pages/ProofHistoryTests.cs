@@ -112,6 +112,9 @@ public sealed class ProofHistoryTests : BunitContext
         Assert.Null(view.Moment.History.Find(2));
         IRenderedComponent<EpochPage> old = Render<EpochPage>(page => page.AddCascadingValue(view).Add(static it => it.Number, 2));
         Assert.Contains("All 4 nodes passed.", (await old.WaitForElementAsync(".story")).TextContent, StringComparison.Ordinal);
+        Assert.Equal("epochs/2", old.Find(".strip [aria-current]").GetAttribute("href"));
+        IRenderedComponent<EpochPage> recent = Render<EpochPage>(page => page.AddCascadingValue(view).Add(static it => it.Number, 20));
+        Assert.Equal(["57", "56", "23", "22", "21", "20", "19", "18", "17"], recent.FindAll(".strip b").Select(static b => b.TextContent));
     }
 
     [Fact]
