@@ -91,6 +91,12 @@ internal sealed record IncidentBody(
 {
     public ProblemKind GetKind() => Problems.Get(Problem);
 
+    /// <summary>
+    /// Returns what stays the same while the problem's name changes. A disk has one incident from its failure to the end of its rebuild,
+    /// and a node has one from its failed proof until it gets shards again.
+    /// </summary>
+    public string GetTopic() => Nodes is not null ? "disk" : Problem == Problems.NodeIdle.Name ? Problems.NodeUnproven.Name : Problem;
+
     public bool IsOngoing() => EndMs is null;
 
     public bool Concerns(string node) => Nodes?.Contains(node) ?? Subject == node;

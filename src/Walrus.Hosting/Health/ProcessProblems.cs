@@ -43,6 +43,7 @@ internal sealed class ProcessProblems(
             services.AddSingleton(static provider => new LossReport(provider.GetRequiredService<UnreadableProblem>().ListBlobs));
         }
 
+        services.AddSingleton<Expulsions>();
         services.AddSingleton<IncidentSources>().AddSingleton<IncidentFile>().AddSingleton<IncidentRecorder>().AddJob<HistoryJob>();
     }
 

@@ -69,7 +69,7 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
     {
         Exclusion.Retired => "its operator retired it",
         Exclusion.Absent => "it counts as absent",
-        Exclusion.Expelled => "it failed two storage challenges in a row",
+        Exclusion.Expelled => "it failed at least two storage challenges in a row",
         Exclusion.LowStake => "its stake is too small for a shard",
         _ => throw new ArgumentOutOfRangeException(nameof(exclusion)),
     };

@@ -14,7 +14,7 @@ namespace Walrus.Grains.History;
 /// is not a health problem, because nothing depends on it.
 /// </summary>
 internal sealed partial class HistoryJob(
-    EpochArchive epochs, IncidentRecorder incidents, ProofBook proofs, LedgerReplica replica, NetworkClock clock,
+    EpochArchive epochs, IncidentRecorder incidents, ProofBook proofs, Expulsions expulsions, LedgerReplica replica, NetworkClock clock,
     HealthRegistry health, IHostApplicationLifetime lifetime, ILogger<HistoryJob> logger) : IWakingJob, IHostedService
 {
     private const uint MaxEpochsBack = 30;
@@ -89,7 +89,10 @@ internal sealed partial class HistoryJob(
         {
             waits = current > 1 && await epochs.FindEndAsync(current - 1, cancellationToken) is null && ++_attempts < MaxAttempts;
             if (!waits)
+            {
                 held = await FindHeldAsync(current, Math.Max(before ?? 0, current - Math.Min(current, MaxEpochsBack)), cancellationToken);
+                await expulsions.FollowAsync(current, cancellationToken);
+            }
         }
         finally
         {

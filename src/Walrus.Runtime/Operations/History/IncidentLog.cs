@@ -58,7 +58,7 @@ internal sealed class IncidentLog
             _incidents[i] = unmatched.Remove(KeyOf(known), out IncidentBody? now)
                 ? Continue(known, now)
                 : finish(known with { EndMs = Math.Max(nowMs, known.StartMs), LastEpoch = Math.Max(epoch, known.FirstEpoch) });
-            hasChanged |= now is null || _incidents[i].RebuildMs != known.RebuildMs;
+            hasChanged |= now is null || (_incidents[i].Problem, _incidents[i].RebuildMs) != (known.Problem, known.RebuildMs);
         }
 
         foreach (IncidentBody incident in unmatched.Values)
@@ -67,8 +67,7 @@ internal sealed class IncidentLog
         return hasChanged || unmatched.Count > 0;
     }
 
-    // A disk has one incident from its failure to the end of its rebuild, whatever its state is called in between.
-    private static (string, string?) KeyOf(IncidentBody incident) => (incident.Nodes is null ? incident.Problem : "disk", incident.Subject);
+    private static (string, string?) KeyOf(IncidentBody incident) => (incident.GetTopic(), incident.Subject);
 
     private static IncidentBody Continue(IncidentBody known, IncidentBody now) => known with
     {

@@ -8,7 +8,8 @@ namespace Walrus.Grains.History;
 
 /// <summary>Describes what is wrong now: the problems of <c>/health</c>, told separately for each node and each disk.</summary>
 internal sealed class IncidentSources(
-    HealthRegistry registry, ProofBook proofs, LedgerReplica replica, ProcessIdentity identity, LocalNodes own, DiskReport? disks = null)
+    HealthRegistry registry, ProofBook proofs, Expulsions expulsions, LedgerReplica replica, ProcessIdentity identity, LocalNodes own,
+    DiskReport? disks = null)
 {
     /// <summary>Returns each problem as an incident that has just begun.</summary>
     public List<IncidentBody> List(ulong nowMs, uint epoch)
@@ -22,7 +23,9 @@ internal sealed class IncidentSources(
             select blank with { Problem = active.Problem.Name, Subject = active.Node, StartMs = startMs, Reason = active.Reason };
         bool hasDiskProblem = problems.Exists(static active =>
             active.Problem.Kind == Problems.NodeRebuilding || active.Problem.Kind.IsDiskState);
-        return [.. plain, .. hasDiskProblem ? ListDisks(blank) : [], .. ListProofs(blank)];
+
+        // Of several with the same topic and subject, the first counts.
+        return [.. ListExpulsions(blank, plain), .. ListProofs(blank), .. plain, .. hasDiskProblem ? ListDisks(blank) : []];
     }
 
     /// <summary>Adds to a failed proof why it is no longer a problem.</summary>
@@ -49,6 +52,20 @@ internal sealed class IncidentSources(
             Nodes = disk.Nodes,
             Reason = problem is null ? null : registry.FindReason(problem),
             RebuildMs = problem is null ? blank.StartMs : null,
+        };
+
+    /// <summary>Lists expelled nodes at once, although <c>/health</c> waits, so that their failed proofs never seem to be over.</summary>
+    private IEnumerable<IncidentBody> ListExpulsions(IncidentBody blank, IEnumerable<IncidentBody> reported) =>
+        from expulsion in expulsions.List()
+        let idle = reported.FirstOrDefault(incident => incident.GetKind() == Problems.NodeIdle && incident.Subject == expulsion.Name)
+        select blank with
+        {
+            Problem = Problems.NodeIdle.Name,
+            Subject = expulsion.Name,
+            StartMs = expulsion.StartMs,
+            FirstEpoch = expulsion.FirstEpoch,
+            Details = expulsion.Details,
+            Reason = idle?.Reason,
         };
 
     /// <summary>Lists failed proofs, also of other operators. A process that runs only nodes leaves those to the gateways.</summary>

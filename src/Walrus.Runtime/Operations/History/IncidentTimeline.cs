@@ -19,7 +19,7 @@ internal static class IncidentTimeline
             select incident with { Processes = processes.Count > 1 ? [process.Name] : null };
         List<IncidentBody> all =
         [
-            .. reported.GroupBy(static incident => (incident.Problem, incident.Subject, FindPlace(incident))).SelectMany(Merge)
+            .. reported.GroupBy(static incident => (incident.GetTopic(), incident.Subject, FindPlace(incident))).SelectMany(Merge)
                 .Select(static incident => incident with { Title = IncidentWords.Describe(incident) })
                 .OrderBy(static incident => incident.StartMs),
         ];
@@ -47,8 +47,12 @@ internal static class IncidentTimeline
                 continue;
             }
 
-            merged[^1] = last with
+            // A gateway sees only a node's failed proof. The node's own process also knows that it was then expelled.
+            bool isLaterStage = next.Problem != last.Problem && (next.EndMs ?? ulong.MaxValue) > (last.EndMs ?? ulong.MaxValue);
+            merged[^1] = (isLaterStage ? next : last) with
             {
+                StartMs = last.StartMs,
+                FirstEpoch = last.FirstEpoch,
                 EndMs = last.EndMs is { } first && next.EndMs is { } second ? Math.Max(first, second) : null,
                 LastEpoch = Math.Max(last.LastEpoch, next.LastEpoch),
                 Count = Math.Max(last.Count, next.Count),

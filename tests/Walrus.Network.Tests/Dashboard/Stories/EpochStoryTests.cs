@@ -12,7 +12,7 @@ namespace Walrus.Dashboard.Tests;
 /// <summary>Makes one of five nodes (node-4) fail or leave, and checks that the dashboard's text matches the ledger's state.</summary>
 public sealed class EpochStoryTests
 {
-    private const string BecauseOfFailures = "because it failed two storage challenges in a row.";
+    private const string BecauseOfFailures = "because it failed at least two storage challenges in a row.";
 
     private readonly ChallengeBench _bench = new(nodes: 5, shards: 50);
 

@@ -70,6 +70,18 @@ public sealed class IncidentTests
     }
 
     [Fact]
+    public void A_failed_proof_that_a_gateway_saw_and_the_expulsion_that_the_node_reports_are_one_incident()
+    {
+        IncidentBody incident = Assert.Single(IncidentTimeline.Of(
+        [
+            Process("gateway", Begin("node_unproven", "node-4", 1) with { EndMs = 90 * Minute }),
+            Process("node", Begin("node_idle", "node-4", 30)),
+        ]));
+
+        Assert.Equal(("node-4 is absent, or without shards", Minute, null), (incident.Title, incident.StartMs, incident.EndMs));
+    }
+
+    [Fact]
     public void Consequences_are_listed_under_their_cause_unless_they_outlast_it()
     {
         IncidentBody[] timeline = IncidentTimeline.Of(

@@ -51,6 +51,28 @@ public sealed class ProofHistoryTests : BunitContext
     }
 
     [Fact]
+    public async Task An_expulsion_continues_the_incident_of_the_failed_proofs_and_is_dated_by_the_ledger()
+    {
+        await using WalrusNetwork network = await StartAsync(nodes: 6);
+        await network.Nodes[3].InjectAsync(TestFault.Cheat);
+        await network.Clock.AdvanceEpochsAsync(9, Test);
+
+        const string Details =
+            "It was expelled: it failed the storage challenges of epochs 1 to 3, and lost its shards when epoch 4 began.";
+        IncidentLog log = network.Services(0).GetRequiredService<IncidentLog>();
+        await Until("the last epoch is recorded", () => log.List().Any(static it => it is { Subject: "node-3", LastEpoch: 10 }));
+        IncidentBody incident = Assert.Single(log.List(), static it => it.Subject == "node-3");
+        Assert.Equal(("node_idle", 1u, 1, Details), (incident.Problem, incident.FirstEpoch, incident.Count, incident.Details));
+        Assert.True(incident.IsOngoing());
+
+        // A process that starts only now has nothing but the ledger to go by.
+        Expulsions late = ActivatorUtilities.CreateInstance<Expulsions>(network.Services(0));
+        await late.FollowAsync(current: 10, Test);
+        EpochReportBody? first = await network.Services(0).GetRequiredService<EpochArchive>().FindAsync(1, Test);
+        Assert.Equal([(first!.EndMs, 1u, Details)], late.List().Select(static it => (it.StartMs, it.FirstEpoch, it.Details)));
+    }
+
+    [Fact]
     public async Task The_advised_rehearsal_needs_no_token_and_turns_a_missed_proof_into_a_notice()
     {
         await using WalrusNetwork network = await StartAsync();
@@ -162,9 +184,9 @@ public sealed class ProofHistoryTests : BunitContext
         return sum;
     }
 
-    private async Task<WalrusNetwork> StartAsync()
+    private async Task<WalrusNetwork> StartAsync(int nodes = 4)
     {
-        WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 12, Silos = 1 });
+        WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = nodes, Shards = 12, Silos = 1 });
         await network.Client.StoreAsync(new byte[1000], epochs: 20);
         await Task.WhenAll(network.Nodes.Select(static node => node.HealAsync()));
         Services.AddParts(network.Services(0), new DashboardOptions(GatewayPort: null));

@@ -29,7 +29,7 @@ public sealed class ExpelledNodeTests : BunitContext
         string[] add = ["node", "add", "http://node-4.test", "--keys", live.WriteKeys()];
 
         Assert.Equal(
-            "was expelled, because it failed two storage challenges in a row. Start or repair it. "
+            "was expelled, because it failed at least two storage challenges in a row. Start or repair it. "
                 + "Once the committee of epoch 5 is chosen, run `walrus node add http://node-4.test --keys DIR`.",
             FindIdleness(network));
         (await live.RunAsync(add)).AssertFails(1, "cannot be in the next committee", "Run this again once that committee is chosen");
