@@ -111,7 +111,7 @@ internal static class StatusCommand
         output.WriteLine();
         table.WriteTo(output);
         foreach ((_, DiskBody disk) in status.ListTroubledDisks().Where(static entry => entry.Disk.Device is not null))
-            output.WriteLine($"{disk.Name} at {disk.Folder} is {disk.DescribeDevice()}.".Visible());
+            output.WriteLine($"{disk.Name} at {disk.Folder?.AsName()} is {disk.DescribeDevice()}.".Visible());
     }
 
     private static void WriteOutlook(TextWriter output, OutlookBody[]? outlook)
@@ -180,7 +180,8 @@ internal static class StatusCommand
         from node in status.Nodes
         let proof = node.FailedProof
         where proof is not null && !status.ReportsFailedProof(node.Name)
-        select $"{(proof.IsRepaired ? "Note" : "Warning")}: {node.Name} {proof.Describe()} {proof.Advise(node.Name, isOwn: false)}";
+        let label = proof.IsRepaired ? "Note" : "Warning"
+        select $"{label}: {node.Name.AsName()} {proof.Describe()} {proof.Advise(node.Name, isOwn: false)}";
 
     private static string RoundWal(ulong frost) => HumanText.Wal(frost > 100_000_000_000 ? frost - frost % 1_000_000_000 : frost);
 }

@@ -22,7 +22,7 @@ internal sealed record ProblemTitle(string Present, string Past)
         foreach ((string placeholder, string unnamed) in Subjects)
         {
             if (title.StartsWith(placeholder, StringComparison.Ordinal))
-                return (subject?.Visible() ?? unnamed) + title[placeholder.Length..];
+                return (subject?.AsName() ?? unnamed) + title[placeholder.Length..];
         }
 
         return title;

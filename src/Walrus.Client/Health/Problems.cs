@@ -18,7 +18,7 @@ internal static partial class Problems
     /// <summary>Returns the problem with this name. A name from another release gets a plain title and an unknown risk.</summary>
     public static ProblemKind Get(string name) => Index.ByName.GetValueOrDefault(name) ?? new ProblemKind(name, Risk.Unknown)
     {
-        Title = new($"{{subject}} has the problem {name.Visible()}", $"{{subject}} had the problem {name.Visible()}"),
+        Title = new($"{{subject}} has the problem {name.AsName()}", $"{{subject}} had the problem {name.AsName()}"),
         Cause = "A process of another release has reported it.",
         Remedy = "See the log of the process that reports it, and the manual of its release.",
     };

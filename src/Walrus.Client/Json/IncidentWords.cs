@@ -1,4 +1,5 @@
 using Walrus.Client.Health;
+using Walrus.Client.Text;
 
 namespace Walrus.Client.Json;
 
@@ -25,7 +26,7 @@ internal static class IncidentWords
     private static string DescribeDisk(IncidentBody incident, string start = "", string end = "")
     {
         ProblemKind kind = incident.GetKind();
-        string trouble = kind.IsDiskState ? kind.Title.InPast(incident.Subject) : $"{incident.Subject} lost its data";
+        string trouble = kind.IsDiskState ? kind.Title.InPast(incident.Subject) : $"{incident.Subject?.AsName()} lost its data";
         bool isRebuilt = incident.RebuildMs is not null || kind == Problems.DiskFailed;
         return incident switch
         {

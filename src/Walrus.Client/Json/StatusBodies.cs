@@ -44,7 +44,7 @@ internal sealed record NetworkStatusBody(
            from problem in process.Problems
            where problem.Name != omitted?.Name
            group process.Name by process.Describe(problem) into same
-           select (string.Join(", ", same), same.Key),
+           select (string.Join(", ", same).AsName(), same.Key.Visible()),
     ];
 
     /// <summary>Returns whether a process of this cluster reports a node's failed proof as its own problem.</summary>

@@ -30,9 +30,9 @@ internal static class HumanText
     public static string Names(IReadOnlyList<string> names, int most = 3) => names.Count switch
     {
         0 => "",
-        1 => names[0],
-        _ when names.Count <= most => $"{string.Join(", ", names.Take(names.Count - 1))} and {names[^1]}",
-        _ => $"{string.Join(", ", names.Take(most - 1))} and {names.Count - most + 1} more",
+        1 => names[0].AsName(),
+        _ when names.Count <= most => $"{string.Join(", ", names.Take(names.Count - 1))} and {names[^1]}".AsName(),
+        _ => $"{string.Join(", ", names.Take(most - 1))} and {names.Count - most + 1} more".AsName(),
     };
 
     /// <summary>Joins the clauses of a sentence, such as "a passed, b failed, and c left".</summary>

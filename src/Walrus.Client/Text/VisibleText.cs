@@ -31,6 +31,12 @@ public static class VisibleText
         return visible.ToString();
     }
 
+    /// <summary>
+    /// Makes a name, or any other text of somebody else, safe to put into one of our sentences. Those mark commands with backticks, so a
+    /// name must not contain any.
+    /// </summary>
+    internal static string AsName(this string text) => text.Visible().Replace("`", @"\u0060", StringComparison.Ordinal);
+
     // Zero-width joiners are allowed, because some scripts and emoji need them.
     private static bool IsHarmful(char letter) =>
         char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator

@@ -10,7 +10,6 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Walrus.Client.Health;
 using Walrus.Client.Http;
 using Walrus.Client.Text;
-using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 
 namespace Walrus.Dashboard.SignIn;

@@ -2,7 +2,6 @@ using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Blobs.Renewing;
-using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Ledger;
 using Walrus.Ledger.Objects;

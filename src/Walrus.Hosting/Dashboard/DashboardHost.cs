@@ -11,7 +11,6 @@ using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Websites;
-using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Process;

@@ -25,7 +25,9 @@ internal sealed class DiskHealthMonitor : IJob
         void Watch(Problem problem, string state, Func<Disk, string> explain) => registry.Watch(problem, () =>
         {
             string[] reasons =
-                [.. from disk in disks.All where disk.State == state select $"{disk.Name} {explain(disk).TrimEnd('.')}. {disk.Advice}"];
+                [.. from disk in disks.All
+                 where disk.State == state
+                 select $"{disk.Name} {explain(disk).TrimEnd('.').AsName()}. {disk.Advice}"];
             return reasons is [] ? null : string.Join(' ', reasons);
         });
     }
@@ -57,7 +59,8 @@ internal sealed class DiskHealthMonitor : IJob
         ];
         if (full is [])
             return null;
-        string cause = string.Join(' ', full.Select(static entry => $"{entry.Disk.Name} at {entry.Disk.Folder} {entry.Lack.Predicate}."));
+        string cause =
+            string.Join(' ', full.Select(static entry => $"{entry.Disk.Name} at {entry.Disk.Folder.AsName()} {entry.Lack.Predicate}."));
         string remedy = string.Join(". ", full.Select(static entry => entry.Lack.Remedy).Distinct());
         if (_disks.All.Any(static disk => disk.Known.Nodes.Length > 1))
             return $"{cause} {remedy}, or replace each full disk with a larger one.";

@@ -10,7 +10,6 @@ using Walrus.Client.Health;
 using Walrus.Gateway;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Resuming;
-using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Process;

@@ -1,6 +1,6 @@
 using Walrus.Client.Committees;
 using Walrus.Client.Health;
-using Walrus.Client.StorageNodes;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Health;
@@ -35,7 +35,7 @@ internal sealed class ColumnProblems(
             return null;
         string[] incomplete =
             [.. margin.Members.Where(static member => member.Held < member.Shards).Select(static member => member.Name)
-                .Union(margin.Layout.Rebuilding)];
+                .Union(margin.Layout.Rebuilding).Select(VisibleText.AsName)];
         string effect = margin.IsBroken ? "Some may be unreadable." : "Stopping another node or disk can make them unreadable.";
         string end = incomplete is [] ? "every disk is in service" : $"these nodes are up and have healed: {string.Join(", ", incomplete)}";
         return $"{margin.Weakest.ToTitle()} blobs need {margin.ToRead} shards, and {margin.Held} hold their data. "

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Text;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
@@ -86,10 +87,10 @@ internal sealed class NetworkProblems(
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private static string Describe(ProbeResult[] down)
+    internal static string Describe(ProbeResult[] down)
     {
         IEnumerable<string> named =
-            down.Take(NamedNodes).Select(static result => $"{result.Node.Name} at {result.Node.Url} ({result.Failure})");
+            down.Take(NamedNodes).Select(static result => $"{result.Node.Name} at {result.Node.Url} ({result.Failure})".AsName());
         return string.Join(", ", named) + (down.Length > NamedNodes ? $" and {down.Length - NamedNodes} more" : "");
     }
 
@@ -106,7 +107,7 @@ internal sealed class NetworkProblems(
                select (result.Node.Name, NodeHandicaps.Describe(problems)),
         ]);
         bool isReported = impaired.Length > 0 && (identity.Roles is not ["node"] || replica.OrdersByCommittee);
-        string names = string.Join(", ", impaired.Select(static node => $"{node.Name} ({node.Problems})"));
+        string names = string.Join(", ", impaired.Select(static node => $"{node.Name.AsName()} ({node.Problems})"));
         registry.Report(
             Problems.NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null,
             [.. impaired.Select(static node => node.Name)]);
@@ -150,7 +151,7 @@ internal sealed class NetworkProblems(
         IEnumerable<string> late = from member in machine.CurrentCommittee.Members
                                    let node = machine.FindNode(member.Node)!
                                    where node.LastSyncDone < machine.Epoch
-                                   select node.Name;
+                                   select node.Name.AsName();
         return $"Epoch {machine.Epoch} is waiting for {string.Join(", ", late)} to confirm their shards. Start them, or check their disks.";
     }
 }

@@ -1,3 +1,4 @@
+using Walrus.Client.Text;
 using Walrus.Core.Parameters;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
@@ -46,7 +47,7 @@ internal static class OutdatedRules
     };
 
     private static string NamesOf(IEnumerable<StorageNode> nodes) =>
-        string.Join(", ", nodes.Select(static node => node.Name).Order(StringComparer.Ordinal));
+        string.Join(", ", nodes.Select(static node => node.Name.AsName()).Order(StringComparer.Ordinal));
 
     private static string? ExplainOpenNetwork(LedgerMachine machine)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Client.Health;
 using Walrus.Client.Json;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
@@ -42,8 +43,9 @@ internal sealed class RebuildMonitor(
     private string? Explain(LocalNode node) => Find(node) switch
     {
         null => null,
-        _ when node.DiskFailure is not null => $"Node {node.Name} has lost data, and cannot rebuild it until it has a disk with room.",
-        { } rebuild => $"Node {node.Name} is being rebuilt: {rebuild.Describe()}. Keep the other disks and nodes in service.",
+        _ when node.DiskFailure is not null =>
+            $"Node {node.Name.AsName()} has lost data, and cannot rebuild it until it has a disk with room.",
+        { } rebuild => $"Node {node.Name.AsName()} is being rebuilt: {rebuild.Describe()}. Keep the other disks and nodes in service.",
     };
 
     private RebuildBody? Find(LocalNode node)

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 

@@ -48,7 +48,7 @@ internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
         (OutlookKind kind, string id) = expiry.Site is null
             ? (OutlookKind.Collection, expiry.Collection.ToString())
             : (OutlookKind.Site, expiry.Object.ToString());
-        string name = FindName(expiry) is { Length: <= MaxNameLength } given ? $"\"{given}\"" : id;
+        string name = FindName(expiry) is { Length: <= MaxNameLength } given ? $"\"{given.AsName()}\"" : id;
         string title = $"The {(expiry.Site is null ? "collection" : "site")} {name}";
         OutlookEntry expired = new(kind, id, title, "Its files are no longer stored.")
         {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 using OpenTelemetry.Logs;
@@ -57,9 +58,10 @@ internal sealed class ConsoleLog
     /// </summary>
     public bool HasLevels { get; private set; }
 
-    /// <summary>Adds the log filters to a host.</summary>
+    /// <summary>Adds the log filters to a host, and makes its messages safe to print.</summary>
     public void Configure(ILoggingBuilder logging, IConfiguration configuration)
     {
+        logging.Services.AddSingleton<LoggerFactory>().AddSingleton<ILoggerFactory, VisibleLoggerFactory>();
         logging.SetMinimumLevel(LogLevel.Warning);
         HasLevels = NamesLevels(configuration);
         if (HasLevels)

@@ -6,7 +6,6 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
-using Walrus.S3.Maintenance.Moving;
 
 namespace Walrus.Hosting.S3;
 

@@ -99,7 +99,7 @@ internal sealed class KeeperOutlook(KeeperSettings settings, KeeperHealth health
             RunsOut = DateOf(endowment.LastsUntil),
             Consequence = "Its blobs expire then.",
             Remedy = endowment.ClaimObstacle is { } cause
-                ? $"Its balance would last longer. Let the keeper claim again: {cause}."
+                ? $"Its balance would last longer. Let the keeper claim again: {cause.AsName()}."
                 : "Its owner can add funds, or raise its rate.",
             LosesData = true,
             IsForOperator = endowment.ClaimObstacle is not null,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
+using Walrus.Client.Text;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
@@ -79,7 +80,7 @@ internal sealed partial class NodeProblems(
             : null);
 
         void Watch(Problem problem, Func<string?> check) =>
-            registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name} {text}" : null);
+            registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name.AsName()} {text}" : null);
     }
 
     private static string? FindUploadProblem(LocalNode node) => node switch

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.GrainDirectory;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
 using Walrus.Client.Json;
+using Walrus.Client.Text;
 using Walrus.Client.Watching;
 using Walrus.Consensus;
 using Walrus.Grains.Health;
@@ -166,7 +167,7 @@ internal sealed partial class ConsensusMonitor
     {
         string[] names = [.. from evidence in _evidence.All
                              where evidence.Epoch + 1 >= machine.Epoch.Value
-                             select NameOf(machine, evidence.Node.ToNodeId())];
+                             select NameOf(machine, evidence.Node.ToNodeId()).AsName()];
         return names.Length == 0
             ? null
             : $"{string.Join(", ", names)} voted twice in one round. Two processes share a key, or the node is faulty. "

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Checkpoints;
@@ -124,7 +125,7 @@ internal sealed class CommitteeContact(
         int voting = shards - absent.Sum(static member => member.Seat.Weight);
         if (ShardWeights.IsQuorum(voting, shards))
             return null;
-        IEnumerable<string> causes = absent.Select(static member => $"{member.Seat.Node.Name} {member.Why}");
+        IEnumerable<string> causes = absent.Select(static member => $"{member.Seat.Node.Name} {member.Why}".AsName());
         string names = string.Join(", ", causes.Order(StringComparer.Ordinal));
         return new Shortage(
             Head, $"The ledger has stopped, or this operator is cut off: only {voting} of {shards} shards can vote, "

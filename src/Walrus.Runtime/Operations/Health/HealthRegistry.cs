@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
+using Walrus.Client.Text;
 using Walrus.Client.Watching;
 using Walrus.Grains.Jobs;
 
@@ -79,7 +80,7 @@ internal sealed partial class HealthRegistry : IJob
 
             state.Since ??= _time.GetTimestamp();
             state.Nodes = nodes;
-            state.Reason = StackFrame().Replace(reason, "").ReplaceLineEndings(" ");
+            state.Reason = StackFrame().Replace(reason, "").ReplaceLineEndings(" ").Visible();
             BeginIfDue(problem, state);
         }
     }
@@ -161,7 +162,7 @@ internal sealed partial class HealthRegistry : IJob
     {
         if (state is { IsActive: true, Since: { } since } && problem.Kind.IsLogged)
         {
-            string name = problem.Node is { } node ? $"{problem.Name}, node {node}" : problem.Name;
+            string name = problem.Node is { } node ? $"{problem.Name}, node {node.AsName()}" : problem.Name;
             Log.Ends(_logger, name, (long)_time.GetElapsedTime(since).TotalSeconds);
         }
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
 using Walrus.Client.Json;
-using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Consensus;
 using Walrus.Grains.History;

@@ -8,7 +8,6 @@ using Walrus.Grains.Time;
 using Walrus.Ledger.Objects;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Maintenance.Snapshots;

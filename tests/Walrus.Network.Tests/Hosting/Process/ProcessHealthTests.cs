@@ -41,6 +41,16 @@ public sealed class ProcessHealthTests : IDisposable
     }
 
     [Fact]
+    public async Task An_escape_sequence_in_a_reason_reaches_neither_health_nor_the_log()
+    {
+        _registry.Report(Problems.NodesDown, "No response from \e[2Jnode\u202e.");
+        _time.Advance(Problems.NodesDown.Grace);
+        const string Reason = @"No response from \u001b[2Jnode\u202e.";
+        Assert.Equal((200, $"Degraded\nnodes_down: {Reason}"), await QueryAsync(ListenerRoles.Node));
+        Assert.Equal([$"Degraded (nodes_down): {Reason}"], _log);
+    }
+
+    [Fact]
     public async Task Stack_traces_are_removed_from_the_reason_of_a_problem()
     {
         _registry.Report(Full, """
