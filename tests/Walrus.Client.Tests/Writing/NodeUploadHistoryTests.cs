@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Health;
-using Walrus.Client.StorageNodes;
 using Walrus.Client.Tests.Network;
 using Walrus.Client.Writing;
 
