@@ -17,8 +17,10 @@ internal sealed record DiskBody(
     [OmitNull, Description("Only for the server's own user, on loopback.")] string? Folder,
     [OmitNull, Description("Present while it is in service, but does not hold its share yet.")] RebuildBody? Rebuild = null,
     [OmitNull, Description("What to do about a disk that does not work.")] string? Advice = null,
-    [OmitNull, Description("Such as /dev/sdb, on Linux. Only for the server's own user, on loopback.")] string? Device = null,
-    [OmitNull, Description("The device's serial number. Only for the server's own user, on loopback.")] string? Serial = null)
+    [OmitNull, Description("Such as /dev/sdb, on Linux. A missing disk's may now be another's. Only for the server's user, on loopback.")]
+    string? Device = null,
+    [OmitNull, Description("The serial numbers of the disks under the device, with commas. Only for the server's user, on loopback.")]
+    string? Serial = null)
 {
     public const string Ok = "ok", Full = "full", ReadOnly = "read-only", Failed = "failed", Missing = "missing";
     public const string Hung = "hung", Emptying = "emptying", Empty = "empty";
@@ -43,7 +45,15 @@ internal sealed record DiskBody(
     }
 
     /// <summary>Returns a text such as "/dev/sdb, serial number WD-1234", or null if the device is unknown or hidden.</summary>
-    public string? DescribeDevice() => Device is null || Serial is null ? Device : $"{Device}, serial number {Serial}";
+    public string? DescribeDevice()
+    {
+        if (Device is null)
+            return null;
+
+        // Linux may have given the name of a missing disk to a disk that works.
+        string device = State == Missing ? $"the former {Device}" : Device;
+        return Serial is null ? device : $"{device}, serial {(Serial.Contains(',') ? "numbers" : "number")} {Serial}";
+    }
 
     /// <summary>Returns advice for the problem that <c>DescribeTrouble</c> reports.</summary>
     public string DescribeRemedy() => Advice ?? (IsOut() || State == ReadOnly

@@ -34,14 +34,10 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     public string? Absence { get; init; }
 
     /// <summary>The disk's mount, or null if the disk is missing.</summary>
-    public Mount? Mount
-    {
-        get;
-        init => (field, Device) = (value, value is null ? null : BlockDevice.Find(value));
-    }
+    public Mount? Mount { get; init; }
 
-    /// <summary>The device under the mount. It is looked up while the disk works, because a dead one may vanish from the system.</summary>
-    public BlockDevice? Device { get; private init; }
+    /// <summary>The device under the mount, or the one that a missing disk had.</summary>
+    public BlockDevice? Device => Absence is not null && Known.IsReleased ? null : Known.Device;
 
     /// <summary>Whether the disk had a label at startup.</summary>
     public bool HadLabel { get; init; }

@@ -130,6 +130,7 @@ internal sealed class DiskSearch(ServerOptions options, KnownDisk[] known)
             isListed ? before?.Nodes ?? [] : [])
         {
             MountPoint = sighting.Mount.IsSubfolder ? null : sighting.Mount.Point,
+            Device = options.Hardware.FindDevice(sighting.Mount),
         };
         _found.Add(new Disk(now, isListed, options.Hardware)
         {

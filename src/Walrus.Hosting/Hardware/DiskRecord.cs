@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Options;
+using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 
 namespace Walrus.Hosting.Disks;
@@ -26,6 +27,10 @@ internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSy
     /// were written before release 1.4.
     /// </summary>
     public string? MountPoint { get; init; }
+
+    /// <summary>The device under the disk's mount, if known. It is saved because a dead disk may vanish from the system.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BlockDevice? Device { get; init; }
 
     /// <summary>The nodes that were still moving blobs off this disk.</summary>
     public string[] Leaving { get; init; } = [];

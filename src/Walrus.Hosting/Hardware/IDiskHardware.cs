@@ -14,6 +14,9 @@ internal interface IDiskHardware
     /// <summary>Finds the file system that holds a folder. The folder need not exist.</summary>
     Mount FindMount(string folder);
 
+    /// <summary>Finds the device under a file system. Returns null if it is unknown.</summary>
+    BlockDevice? FindDevice(Mount mount) => BlockDevice.Find(mount);
+
     DiskSpace Measure(string folder);
 
     /// <summary>Checks that the files of an open store are still there and readable. It does not wake a disk that has spun down.</summary>

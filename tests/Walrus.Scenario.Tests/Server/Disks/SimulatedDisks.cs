@@ -16,6 +16,9 @@ internal sealed class SimulatedDisks(string root) : IDiskHardware
 
     public IReadOnlyCollection<SimulatedDisk> All => _disks;
 
+    /// <summary>The devices of some disks, by the disk's id.</summary>
+    public ConcurrentDictionary<string, BlockDevice> Devices { get; } = [];
+
     /// <summary>The time after which a disk counts as hung. A change takes effect at the next server start.</summary>
     public TimeSpan HangTimeout { get; set; } = TimeSpan.FromSeconds(15);
 
@@ -42,6 +45,8 @@ internal sealed class SimulatedDisks(string root) : IDiskHardware
 
     public Mount FindMount(string folder) =>
         Find(folder) is { } disk ? new Mount(disk.Folder, disk.Pool ?? disk.Id, disk.Id) : Mount.Of(folder);
+
+    public BlockDevice? FindDevice(Mount mount) => Devices.GetValueOrDefault(mount.Disk) ?? BlockDevice.Find(mount);
 
     public DiskSpace Measure(string folder)
     {
