@@ -10,6 +10,9 @@ internal static class MoveEstimate
     // This is about half the speed of a gigabit link, or a third of the speed of a hard disk.
     private const int MegabytesPerSecond = 50;
 
+    // Each blob takes requests and seeks, however small it is. This is about half of what a node heals across a round trip of 50 ms.
+    private const int BlobsPerSecond = 50;
+
     /// <summary>
     /// Describes the upcoming move. The size is an upper bound, because the ledger also counts reserved space, and counts a blob's metadata
     /// for each shard.
@@ -18,7 +21,7 @@ internal static class MoveEstimate
     {
         Dictionary<ObjectId, int> forecast = market.Forecast();
         int[] changes = [.. market.Nodes.Select(node => forecast.GetValueOrDefault(node.Id) - node.Shards)];
-        return Describe(changes, bytesPerShard: (double)market.Body.UsedBytes.Value / market.Body.Shards);
+        return Describe(changes, bytesPerShard: (double)market.Body.UsedBytes.Value / market.Body.Shards, market.Body.CertifiedBlobs ?? 0);
     }
 
     /// <summary>
@@ -26,14 +29,18 @@ internal static class MoveEstimate
     /// </summary>
     /// <param name="changes">The number of shards that each node gains, which is negative if it loses shards.</param>
     /// <param name="bytesPerShard">The size of a shard.</param>
-    public static string Describe(int[] changes, double bytesPerShard)
+    /// <param name="blobs">The number of blobs. Each has a part in every shard, so a node that gains any shard fetches them all.</param>
+    public static string Describe(int[] changes, double bytesPerShard, long blobs)
     {
         double bytes = changes.Where(static change => change > 0).Sum() * bytesPerShard;
         if (bytes == 0)
             return "No data has to move.";
         int busiest = Math.Max(changes.Max(), -changes.Min());
-        long seconds = (long)Math.Ceiling(busiest * bytesPerShard / (MegabytesPerSecond * 1e6));
-        string time = HumanText.RoundDuration(seconds);
-        return $"Up to {HumanText.Size(bytes)} will move, which takes about {time} at {MegabytesPerSecond} MB/s.";
+        double seconds = (busiest * bytesPerShard / (MegabytesPerSecond * 1e6)) + ((double)blobs / BlobsPerSecond);
+        string time = HumanText.RoundDuration((long)Math.Ceiling(seconds));
+        string pace = blobs == 0 ? "" : $" and {BlobsPerSecond} blobs a second";
+        string count = blobs == 0 ? "" : $" of {HumanText.Count(blobs, "blob")}";
+        return $"Up to {HumanText.Size(bytes)}{count} will move, which takes about {time} at {MegabytesPerSecond} MB/s{pace}. "
+            + "Busy nodes take longer.";
     }
 }

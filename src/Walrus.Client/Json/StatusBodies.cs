@@ -141,7 +141,9 @@ internal sealed record ToleranceBody(
     int Writes,
     [Description("For the weakest stored blobs.")] int Reads,
     [OmitNull, Description("For full blobs. Present only while compact or balanced blobs are stored.")] int? FullReads = null,
-    [OmitNull, Description("Present if the weakest stored blobs are balanced.")] bool? IsBalanced = null)
+    [OmitNull, Description("Present if the weakest stored blobs are balanced.")] bool? IsBalanced = null,
+    [OmitNull, Description("Present if reads is 0 only because the nodes that are fetching shards do not count yet.")]
+    bool? IsMoving = null)
 {
     private string Weakest => IsBalanced == true ? "balanced" : "compact";
 
@@ -159,9 +161,12 @@ internal sealed record ToleranceBody(
         _ => $"Writes survive {Failures(Writes, unit)}, and reads {Reads}.{DescribeFull(unit)}",
     };
 
-    private string DescribeReads(string unit) => Reads > 0
-        ? $"Reads survive {Failures(Reads, unit)}.{DescribeFull(unit)}"
-        : $"One more failed {unit} makes your {(FullReads > 0 ? $"{Weakest} " : "")}files unreadable.{DescribeFull(unit)}";
+    private string DescribeReads(string unit) => this switch
+    {
+        { Reads: > 0 } => $"Reads survive {Failures(Reads, unit)}.{DescribeFull(unit)}",
+        { IsMoving: true } => $"Shards are moving, so the margin for reads is not known yet. Keep every {unit} in service.",
+        _ => $"One more failed {unit} makes your {(FullReads > 0 ? $"{Weakest} " : "")}files unreadable.{DescribeFull(unit)}",
+    };
 
     private string DescribeFull(string unit) => FullReads > Reads ? $" Full blobs survive {Failures(FullReads.Value, unit)}." : "";
 
@@ -297,7 +302,8 @@ internal sealed record StakingBody(
     string[]? LaggingNodes = null,
     [AlwaysSent, Description("The features that every new network has, and that this one has not adopted.")]
     MissingRuleBody[]? MissingRules = null,
-    [AlwaysSent, Description("Whether any certified blob is compact.")] bool? HasCompactBlobs = null)
+    [AlwaysSent, Description("Whether any certified blob is compact.")] bool? HasCompactBlobs = null,
+    [AlwaysSent] long? CertifiedBlobs = null)
 {
     public MissingRuleBody? FindMissing(string feature) => MissingRules?.FirstOrDefault(rule => rule.Feature == feature);
 }

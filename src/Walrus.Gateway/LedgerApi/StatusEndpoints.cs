@@ -54,7 +54,7 @@ internal sealed class StatusEndpoints(LedgerReads reads, NetworkSurvey survey, C
                 CommitteeStanding.IsShutOut(machine, node.Id)))],
             machine.IsActive(Feature.OpenNetwork), [.. machine.LaggingMembers().Select(static node => node.Name)],
             [.. machine.MissingRules().Select(feature => DescribeMissing(machine, feature))],
-            machine.WeakestEncoding() == EncodingType.Compact);
+            machine.WeakestEncoding() == EncodingType.Compact, machine.CertifiedCount);
 
         ulong Until(ulong time) => time - Math.Min(time, now);
     }

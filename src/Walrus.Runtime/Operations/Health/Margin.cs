@@ -86,7 +86,20 @@ internal sealed record Margin(MemberState[] Members, int Shards, EncodingType We
         Count(groups, ToRead, member => Layout.Rebuilding.Contains(member.Name) ? 0 : member.Held) <= 0
         && (Layout.IsIncomplete || Count(groups, ToRead, static member => member.Shards) > 0);
 
+    /// <summary>
+    /// A node that fetches shards checks all its blobs in the same pass, and does not count until that ends. After a retirement, that is
+    /// every node. The count stays on the safe side, but must not be reported as a danger if nothing has failed.
+    /// </summary>
     private ToleranceBody Tolerate(List<HashSet<string>> groups)
+    {
+        ToleranceBody now = CountFailures(groups);
+        if (now.Reads != 0 || !IsWhole || !Members.All(static member => member.ServesReads))
+            return now;
+        MemberState[] arrived = [.. Members.Select(static member => member.IsFetching ? member with { HasRepairs = false } : member)];
+        return (this with { Members = arrived }).CountFailures(groups).Reads > 0 ? now with { IsMoving = true } : now;
+    }
+
+    private ToleranceBody CountFailures(List<HashSet<string>> groups)
     {
         // An upload needs two quorums: one to order the ledger's blocks, and one to accept slivers. A recovering node can do both.
         int quorum = ShardWeights.MinCorrect(Shards);

@@ -16,6 +16,9 @@ internal sealed record MemberState(string Name, int Shards, bool Responds = true
     /// <summary>Whether the node has blobs left to check or to heal.</summary>
     public bool HasRepairs { get; init; }
 
+    /// <summary>Whether the node is fetching shards from their former owners, and has not found any of its shards to lack data.</summary>
+    public bool IsFetching { get; init; }
+
     /// <summary>Whether the node is recovering or has fallen behind the ledger, and therefore does not know which blobs it lacks.</summary>
     public bool IsOutdated { get; init; }
 
@@ -29,7 +32,7 @@ internal sealed record MemberState(string Name, int Shards, bool Responds = true
 
     /// <summary>Returns a copy in which the shards that the other nodes have refuted do not count as holding their data.</summary>
     public MemberState After(FailedProofBody? proof) => proof is { IsRepaired: false, Refuted: > 0 }
-        ? this with { Incomplete = Math.Max(Incomplete, Math.Min(proof.Refuted, Shards)), HasRepairs = true }
+        ? this with { Incomplete = Math.Max(Incomplete, Math.Min(proof.Refuted, Shards)), HasRepairs = true, IsFetching = false }
         : this;
 
     /// <summary>Creates the state from a node's health report. Pass null as the report if the node does not respond.</summary>
@@ -40,6 +43,7 @@ internal sealed record MemberState(string Name, int Shards, bool Responds = true
             Incomplete = health.CountIncomplete(shards),
             Problems = health.Problems,
             HasRepairs = health.EventProgress.Pending > 0,
+            IsFetching = health.ShardSummary is { InTransfer: > 0, InRecovery: 0 },
             IsOutdated = health.IsRecovering,
         };
 }

@@ -32,7 +32,7 @@ internal static class ClusterOutlook
         ToleranceBody tolerance = margin.OfDisks();
         string level = margin.IsBroken ? OutlookBody.Critical
             : margin.IsLow || tolerance.Writes < 0 ? OutlookBody.Warning
-            : margin.IsWhole ? OutlookBody.Ok
+            : margin.IsWhole && tolerance.IsMoving != true ? OutlookBody.Ok
             : OutlookBody.Notice;
         string disks = string.Concat(troubles.Select(static trouble => $"{trouble}. "));
         string survives = tolerance.Describe(margin.Layout.Devices is [] ? "node" : "disk");

@@ -51,6 +51,26 @@ public sealed class MarginTests
         Assert.Equal((true, false, 0), (margin.IsExhausted, margin.IsBroken, margin.OfDisks().Reads));
     }
 
+    [Theory]
+    [InlineData(10, null, true)]
+    [InlineData(1, null, false)]
+    [InlineData(10, "is down", false)]
+    [InlineData(10, "lacks data", false)]
+    public void A_move_of_shards_replaces_the_warning_only_if_nothing_else_justifies_it(int disks, string? trouble, bool isMoving)
+    {
+        Margin margin = Create(disks, (node, member) => (node, trouble) switch
+        {
+            (0, "is down") => member with { Responds = false },
+            (0, "lacks data") => member with { Incomplete = 1, HasRepairs = true },
+            _ => member with { IsFetching = true, HasRepairs = true },
+        });
+
+        OutlookBody row = ClusterOutlook.DescribeRedundancy(margin, []);
+        Assert.Equal(0, row.Margin);
+        Assert.Equal(isMoving, margin.OfDisks().Describe("disk").StartsWith("Shards are moving", StringComparison.Ordinal));
+        Assert.Equal(disks == 1, row.LacksMargin());
+    }
+
     [Fact]
     public void The_backlog_of_a_busy_server_does_not_use_up_the_margin()
     {

@@ -1,8 +1,11 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Cli.Nodes;
 using Walrus.Cli.Tests.Support;
 using Walrus.Ledger.Networks;
+using Walrus.Node.Healing;
 using Walrus.Node.Tests;
+using Walrus.Server.Tests.Disks;
 using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Nodes;
@@ -48,7 +51,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         Assert.Matches(
             @"^Added node-4 with 256 GiB, and staked [\d.]+ WAL from the treasury\.\n"
             + "It gets 12 of 60 shards in about .*, when epoch 2 begins", first);
-        Assert.Matches(@"Up to [\d.]+ KiB will move, which takes about 1 second at 50 MB/s", first);
+        Assert.Matches(@"Up to [\d.]+ KiB of 1 blob will move, which takes about 1 second at 50 MB/s and 50 blobs a second", first);
         Assert.Contains("nothing was changed", await DoAsync("add", "http://node-4.test/"), StringComparison.Ordinal);
         Assert.Contains("stakes were lowered to match", await DoAsync("add", "http://node-5.test"), StringComparison.Ordinal);
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
@@ -57,7 +60,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         // Changes that are made after the committee selection take effect one epoch later.
         await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(31), Cancel);
         Assert.Contains("when epoch 4 begins", await DoAsync("retire", "node-0", "--yes"), StringComparison.Ordinal);
-        Assert.Contains("KiB will move", await DoAsync("retire", "node-4", "--yes"), StringComparison.Ordinal);
+        Assert.Contains("KiB of 1 blob will move", await DoAsync("retire", "node-4", "--yes"), StringComparison.Ordinal);
         Assert.Contains(
             "survives its failure", await DoAsync("add", "http://node-6.test", "--capacity", "100000GB"), StringComparison.Ordinal);
         Assert.Matches(@"node-0 +up, leaving +10 -> 0 ", (await _live.RunAsync("status")).Out);
@@ -69,12 +72,47 @@ public sealed class NodeOperationTests : IAsyncDisposable
         await network.AssertConservedAsync();
     }
 
+    [Fact]
+    public async Task The_status_does_not_call_the_files_endangered_while_a_retired_node_hands_over_its_shards()
+    {
+        WalrusNetwork network = await _live.GetAsync();
+        await network.Client.StoreAsync(new byte[5000], epochs: 20);
+        await DoAsync("retire", "node-0", "--yes");
+
+        // A step that exceeds the budget runs alone, so no transfer starts until it ends.
+        TaskCompletionSource release = new();
+        IEnumerable<RepairBudget> budgets = network.Nodes.Select(static node => node.Services.GetRequiredService<RepairBudget>());
+        Task[] holds = [.. budgets.Distinct().Select(budget => budget.RunAsync(2 * RepairBudget.MaxBytes, _ => release.Task))];
+        Task change = network.Clock.AdvanceEpochsAsync(1, Cancel);
+        try
+        {
+            await network.Gateway.WaitForAsync(
+                "the others fetch its shards", static status => status.Nodes.Count(static node => node.Repairs > 0) == 3);
+            string status = (await _live.RunAsync("status")).Out;
+            Assert.Contains("Shards are moving, so the margin for reads is not known yet.", status, StringComparison.Ordinal);
+            Assert.DoesNotContain("unreadable", status, StringComparison.Ordinal);
+        }
+        finally
+        {
+            release.SetResult();
+            await Task.WhenAll([.. holds, change]);
+        }
+
+        await network.Gateway.WaitForAsync("the margin is known", static status => status.Tolerance is { Reads: > 0, IsMoving: null });
+    }
+
     [Theory]
-    [InlineData(new[] { 20, -10, -10 }, "Up to 1.82 TiB will move, which takes about 11 hours at 50 MB/s.")]
-    [InlineData(new[] { 5, 5, 5, 5, -10, -10 }, "Up to 1.82 TiB will move, which takes about 6 hours at 50 MB/s.")]
+    [InlineData(new[] { 20, -10, -10 }, "Up to 1.82 TiB will move, which takes about 11 hours at 50 MB/s. Busy nodes take longer.")]
+    [InlineData(new[] { 5, 5, 5, 5, -10, -10 }, "Up to 1.82 TiB will move, which takes about 6 hours at 50 MB/s. Busy nodes take longer.")]
     [InlineData(new[] { 0, 0 }, "No data has to move.")]
     public void The_busiest_node_determines_the_estimated_move_time(int[] changes, string expected) =>
-        Assert.Equal(expected, MoveEstimate.Describe(changes, bytesPerShard: 100e9));
+        Assert.Equal(expected, MoveEstimate.Describe(changes, bytesPerShard: 100e9, blobs: 0));
+
+    [Theory]
+    [InlineData(2700, "about 56 seconds")]
+    [InlineData(1_000_000, "about 6 hours")]
+    public void Many_small_blobs_take_longer_to_move_than_their_bytes(long blobs, string expected) =>
+        Assert.Contains(expected, MoveEstimate.Describe([20, -10, -10], bytesPerShard: 5e6, blobs), StringComparison.Ordinal);
 
     [Fact]
     public async Task Unsafe_node_operations_are_rejected_before_any_change_is_made()
