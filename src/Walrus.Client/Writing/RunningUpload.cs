@@ -114,7 +114,7 @@ internal sealed class RunningUpload : IAsyncDisposable
         {
             // Without a span of our own, the current one is the caller's, and one node's failure does not fail the upload.
             if (Activity.Current is { } span && span.Source == WalrusTelemetry.Activities)
-                span.SetStatus(ActivityStatusCode.Error, ex.Message);
+                span.Fail(ex);
             _encoding.StopWaitingFor(member);
             _quorum.Fail(member, ex);
             return !UploadFailure.MayRecover(ex);
