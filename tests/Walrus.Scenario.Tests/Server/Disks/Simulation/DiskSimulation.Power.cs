@@ -17,7 +17,10 @@ internal sealed partial class DiskSimulation
     {
         await WaitUntilRecoverableAsync();
         await _site.Services.WaitForCopiesAsync(WantedCopies);
-        (bool isSnapshot, bool isBrief) = (_story.Pick(true, false), _story.Pick(true, false));
+        bool isSnapshot = _story.Pick(true, false);
+
+        // If the other disks are no quorum, nothing can be stored until the slow one responds.
+        bool isBrief = _story.Pick(true, false) || _site.Layout.WriteMargin == 0;
         _story.Tell($"{(isBrief ? "for a moment" : "for good")} during {(isSnapshot ? "a snapshot" : "an upload")}");
         _site.Power.SpinDown(disk, isBrief ? SpinUp : Timeout.InfiniteTimeSpan);
         await (isSnapshot ? _users.TakeSnapshotAsync() : _users.PutLargeAsync());
