@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using System.Security.Cryptography;
 using Walrus.S3.Model;
+using Calendar = Walrus.Grains.Time.Calendar;
 
 namespace Walrus.S3.Catalog;
 
@@ -92,11 +93,16 @@ internal static class ObjectTable
         Read, ids.ToArray());
 
     /// <summary>Finds the noncurrent version or delete marker that was a key's latest at the given time, if it still exists.</summary>
-    public static async Task<StoredObject?> FindOldVersionAtAsync(this SqlSession db, Bucket bucket, string key, DateTimeOffset time)
+    public static async Task<StoredObject?> FindOldVersionAtAsync(
+        this SqlSession db, Bucket bucket, string key, DateTimeOffset time, DateTimeOffset now)
     {
-        StoredObject? found = await db.FindAsync(
-            $"SELECT {OfOld} FROM object_version o WHERE o.bucket = $1 AND o.key = $2 AND o.modified <= $3 ORDER BY o.key, o.age LIMIT 1",
-            Read, bucket.Id, key.ToUtf8(), time);
+        const string Select = $"SELECT {OfOld} FROM object_version o WHERE o.bucket = $1 AND o.key = $2";
+        StoredObject? found =
+            await db.FindAsync($"{Select} AND o.modified <= $3 ORDER BY o.key, o.age LIMIT 1", Read, bucket.Id, key.ToUtf8(), time);
+        List<StoredObject> misdated = await db.QueryAsync(
+            $"{Select} AND o.age < $3 AND o.modified > $4 ORDER BY o.key, o.age",
+            Read, bucket.Id, key.ToUtf8(), -(found?.Summary.Id ?? 0), now + Calendar.MaxLeap);
+        found = misdated.Find(version => version.Summary.WasWrittenBy(time, now)) ?? found;
         return found?.Summary.Superseded > time ? found : null;
     }
 
@@ -153,6 +159,8 @@ internal static class ObjectTable
             : null;
         ObjectAttributes attributes =
             summary.IsMarker ? summary.Attributes : bucket.WithDefaults(summary.Attributes, summary.ModifiedSecond);
+        bool isDateInDoubt = version is not null && summary.Modified - db.Earliest > Calendar.MaxLeap;
+        attributes = attributes with { EarliestDate = isDateInDoubt ? db.Earliest : null };
         summary = summary with { Id = id, Version = version, Attributes = attributes, Superseded = null };
         await db.InsertAsync(bucket, stored with { Summary = summary });
         return summary;

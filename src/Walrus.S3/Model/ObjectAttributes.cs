@@ -49,6 +49,9 @@ internal sealed record ObjectAttributes
 
     public bool? LegalHold { get; init; }
 
+    /// <summary>The earliest time at which the version may have been written, if the clock was in doubt then.</summary>
+    public DateTimeOffset? EarliestDate { get; init; }
+
     /// <summary>The retain-until date of a compliance-mode lock, even if that date has passed.</summary>
     public DateTimeOffset? CompliantUntil => Retention is { Mode: LockMode.Compliance } ? Retention.Until : null;
 

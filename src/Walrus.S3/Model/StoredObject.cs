@@ -1,4 +1,5 @@
 using Walrus.Client.Reading;
+using Walrus.Grains.Time;
 
 namespace Walrus.S3.Model;
 
@@ -26,6 +27,14 @@ internal sealed record ObjectSummary(
     /// The modification time in whole seconds. HTTP headers have only whole seconds, and tools compare them with listings.
     /// </summary>
     public DateTimeOffset ModifiedSecond => DateTimeOffset.FromUnixTimeSeconds(Modified.ToUnixTimeSeconds());
+
+    /// <summary>
+    /// Returns whether the version existed at a moment. A date in the future comes from a clock that was ahead. If no earlier one is known,
+    /// an object counts as old and a deletion as new, so that a rewind hides nothing because of that date.
+    /// </summary>
+    public bool WasWrittenBy(DateTimeOffset moment, DateTimeOffset now) => Modified - now <= Calendar.MaxLeap ? Modified <= moment
+        : Attributes.EarliestDate is { } earliest ? earliest <= moment
+        : !IsMarker;
 
     public bool IsMultipart => ETag.Contains('-', StringComparison.Ordinal);
 

@@ -8,8 +8,14 @@ namespace Walrus.S3.Model;
 /// <param name="Since">The time from which the bucket's history is complete.</param>
 internal sealed record UndoSetting(TimeSpan Period, DateTimeOffset Since)
 {
+    /// <summary>The earliest time at which undo may have been set, if the clock was in doubt then.</summary>
+    public DateTimeOffset? EarliestSince { get; init; }
+
+    /// <summary>Returns <see cref="Since"/>, unless that is in the future because the clock was ahead.</summary>
+    public DateTimeOffset FindStart(DateTimeOffset now) => Since - now > Calendar.MaxLeap ? EarliestSince ?? Since : Since;
+
     /// <summary>The earliest time whose versions all still exist.</summary>
-    public DateTimeOffset ReachAt(DateTimeOffset now) => now - Period > Since ? now - Period : Since;
+    public DateTimeOffset ReachAt(Calendar calendar) => new[] { calendar.Trusted - Period, FindStart(calendar.GetUtcNow()) }.Max();
 }
 
 /// <summary>
@@ -35,19 +41,23 @@ internal static class UndoRules
             return settings with { Undo = null, Rewind = null };
 
         DateTimeOffset now = DateTimeOffset.FromUnixTimeMilliseconds(calendar.GetUtcNow().ToUnixTimeMilliseconds());
-        DateTimeOffset since = settings.Undo is not { } old ? now
-            : period > old.Period ? old.ReachAt(calendar.Trusted)
-            : old.Since;
-        return settings with { Undo = new UndoSetting(period, since), Versioning = Versioning.Enabled, Rewind = null };
+        DateTimeOffset earliest = calendar.Earliest;
+        UndoSetting undo = settings.Undo switch
+        {
+            null => new UndoSetting(period, now) { EarliestSince = now - earliest > Calendar.MaxLeap ? earliest : null },
+            var old when period > old.Period => old with { Period = period, Since = old.ReachAt(calendar) },
+            var old => old with { Period = period },
+        };
+        return settings with { Undo = undo, Versioning = Versioning.Enabled, Rewind = null };
     }
 
     public static bool IsRewinding(this BucketSettings settings, DateTimeOffset now) => settings.Rewind?.Until > now;
 
     /// <summary>Returns the earliest time to which the bucket can be rewound, or null if it has no undo.</summary>
-    public static DateTimeOffset? FindReach(this BucketSettings settings, DateTimeOffset now)
+    public static DateTimeOffset? FindReach(this BucketSettings settings, Calendar calendar)
     {
-        DateTimeOffset? reach = settings.Undo?.ReachAt(now);
-        return settings.IsRewinding(now) && settings.Rewind!.To < reach ? settings.Rewind.To : reach;
+        DateTimeOffset? reach = settings.Undo?.ReachAt(calendar);
+        return settings.IsRewinding(calendar.Trusted) && settings.Rewind!.To < reach ? settings.Rewind.To : reach;
     }
 
     /// <summary>
@@ -64,7 +74,10 @@ internal static class UndoRules
     public static string? AdviseOnUndo(this Bucket bucket) => bucket.Settings.Undo is null
         ? null
         : $"Deleted and overwritten objects of '{bucket.Name}' keep their space for {DescribePeriod(bucket)}. The root key frees it with "
-        + $"'walrus s3 delete-version', or with a shorter period: 'walrus s3 bucket set {bucket.Name} --undo DURATION'.";
+        + $"'walrus s3 delete-version', or with a shorter period: 'walrus s3 bucket set {bucket.Name} --undo DURATION'."
+        + (bucket.Settings.Lifecycle?.Any(static rule => rule is { IsEnabled: true, NoncurrentDays: not null }) == true
+            ? " A lifecycle rule may keep them longer."
+            : "");
 
     private static string DescribePeriod(Bucket bucket) => HumanText.Duration(bucket.Settings.GetUndoPeriod());
 }

@@ -9,10 +9,11 @@ namespace Walrus.S3.Maintenance.Rewinding;
 internal sealed record KeyChange(KeyState Now, StoredObject? Then)
 {
     /// <summary>Compares a key that was written after the moment. Returns null if it looks as it did then.</summary>
-    public static async Task<KeyChange?> FindAsync(SqlSession db, Bucket bucket, string key, DateTimeOffset moment)
+    public static async Task<KeyChange?> FindAsync(SqlSession db, Bucket bucket, string key, S3RewindBody rewind)
     {
         KeyState now = await db.FindKeyAsync(bucket, key);
-        StoredObject? then = await db.FindOldVersionAtAsync(bucket, key, moment) is { Summary.IsMarker: false } old ? old : null;
+        StoredObject? old = await db.FindOldVersionAtAsync(bucket, key, rewind.To, rewind.Began);
+        StoredObject? then = old is { Summary.IsMarker: false } ? old : null;
         bool isSame = now.Current is { } current && then is not null ? LookAlike(current, then) : now.Current is null && then is null;
         return isSame ? null : new KeyChange(now, then);
     }
@@ -55,7 +56,7 @@ internal sealed record KeyChange(KeyState Now, StoredObject? Then)
 
         static (long, string, string, string, string?) Describe(StoredObject version) => (
             version.Summary.Size, version.Summary.ETag, version.Summary.Algorithm.Name, version.Summary.Checksum,
-            (WithoutLock(version) with { IsSealed = false }).Encode());
+            (WithoutLock(version) with { IsSealed = false, EarliestDate = null }).Encode());
     }
 
     private long SizeOfRow(StoredObject? version) => version is null ? RowSize.OfMarker(Now.Key) : RowSize.Of(version);

@@ -104,10 +104,10 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
             {
                 rewind = rewind with { Skipped = rewind.Skipped + 1 };
             }
-            else if (latest.Modified > rewind.To && (scope == RewindScope.Everything || latest.IsMarker))
+            else if (!latest.WasWrittenBy(rewind.To, rewind.Began) && (scope == RewindScope.Everything || latest.IsMarker))
             {
                 comparisons++;
-                if (await KeyChange.FindAsync(db, bucket, latest.Key, rewind.To) is not { } change)
+                if (await KeyChange.FindAsync(db, bucket, latest.Key, rewind) is not { } change)
                     continue;
                 await apply(change);
                 rewind = change.AddTo(rewind);
@@ -147,9 +147,9 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
                 : $"Versioning is suspended, so a rewind would remove objects. Run 'walrus s3 bucket set {bucket.Name} --versioning on'.");
         }
 
-        if (bucket.Settings.FindReach(clock.Calendar.Trusted) is { } reach && rewind.To < reach)
+        if (bucket.Settings.FindReach(clock.Calendar) is { } reach && rewind.To < reach)
         {
-            string cause = reach == bucket.Settings.Undo!.Since
+            string cause = reach == bucket.Settings.Undo!.FindStart(Now)
                 ? "when undo was set or lengthened"
                 : $"because it keeps old versions for {HumanText.Duration(bucket.Settings.Undo.Period)}";
             throw Refuse(

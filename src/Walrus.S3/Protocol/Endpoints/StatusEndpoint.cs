@@ -101,7 +101,7 @@ internal sealed class StatusEndpoint(
             HasPublicObjects = !setup.Settings.IgnoresPublicAcls && await db.HasPublicObjectsAsync(bucket),
             Encoding = bucket.Encoding.ToName(),
             Size = new S3SizeBody(objects, bytes, versions, versionBytes),
-            Undo = bucket.Settings.FindReach(clock.Calendar.Trusted) is { } reach
+            Undo = bucket.Settings.FindReach(clock.Calendar) is { } reach
                 ? new S3UndoBody((long)bucket.Settings.GetUndoPeriod().TotalSeconds, reach, setup.Settings.Restrains(caller, bucket))
                 : null,
             OpenUploads = uploads,

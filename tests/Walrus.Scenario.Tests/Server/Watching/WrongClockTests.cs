@@ -51,7 +51,7 @@ public sealed class WrongClockTests : IAsyncDisposable
         await RestartAsync(error: 9 * Day);
 
         await AssertAllIsKeptAsync();
-        await RewindAsync(moment);
+        await AssertPhotoComesBackAsync(moment);
     }
 
     [Fact]
@@ -64,7 +64,34 @@ public sealed class WrongClockTests : IAsyncDisposable
 
         await AssertAllIsKeptAsync();
         await Management.SetUndoAsync("photos", Month, Test);
-        await RewindAsync(moment);
+        await AssertPhotoComesBackAsync(moment);
+    }
+
+    [Fact]
+    public async Task After_a_fast_clock_is_corrected_a_rewind_puts_what_it_has_dated_in_the_right_place()
+    {
+        await FillAsync();
+        await Root.CallAsync("PUT /photos/report", "old");
+        DateTimeOffset beforeLeap = _clock.GetUtcNow();
+        _clock.Pass(TimeSpan.FromSeconds(1));
+        await RestartAsync(error: 9 * Day);
+        await Root.CallAsync("PUT /photos/report", "new");
+        await Management.CreateBucketAsync("late", isPublic: false, Test, undo: Week);
+        await Root.CallAsync("PUT /late/file", "late");
+        await RestartAsync(error: TimeSpan.Zero);
+        DateTimeOffset afterLeap = _clock.GetUtcNow();
+        await MaintainAsync();
+        await Root.DeleteAsync("/late/file");
+
+        await RewindAsync("late", afterLeap);
+        await RewindAsync("photos", afterLeap);
+        Assert.Equal(("late", "new"), (await Root.CallAsync("GET /late/file"), await Root.CallAsync("GET /photos/report")));
+
+        S3RewindBody rewind = await RewindAsync("photos", beforeLeap);
+        Assert.Equal("old", await Root.CallAsync("GET /photos/report"));
+
+        await RewindAsync("photos", rewind.Began);
+        Assert.Equal("new", await Root.CallAsync("GET /photos/report"));
     }
 
     [Fact]
@@ -227,9 +254,12 @@ public sealed class WrongClockTests : IAsyncDisposable
         await Root.AssertDeniedAsync($"PUT {Deed}?retention&{version}", "<Retention/>");
     }
 
-    private async Task RewindAsync(DateTimeOffset moment)
+    private async Task<S3RewindBody> RewindAsync(string bucket, DateTimeOffset moment) =>
+        await Management.ApplyRewindAsync(bucket, await Management.BeginRewindAsync(bucket, new S3RewindOrder(To: moment), Test), Test);
+
+    private async Task AssertPhotoComesBackAsync(DateTimeOffset moment)
     {
-        await Management.ApplyRewindAsync("photos", await Management.BeginRewindAsync("photos", new S3RewindOrder(To: moment), Test), Test);
+        await RewindAsync("photos", moment);
         Assert.Equal("photo", await Root.CallAsync($"GET {Photo}"));
     }
 
