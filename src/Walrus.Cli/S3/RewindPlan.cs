@@ -12,6 +12,8 @@ namespace Walrus.Cli.S3;
 /// <param name="Keys">The keys that would change, or null if they were not listed.</param>
 internal sealed record RewindPlan(string Bucket, S3RewindBody Counted, string Reading, bool IsWholeSecond, List<S3RewoundKey>? Keys)
 {
+    private DateTimeOffset JustBeforeSecond => Counted.To.AddMilliseconds(-Counted.To.Millisecond - 1);
+
     public IEnumerable<string> ListWarnings()
     {
         if (Counted is { Keys: 0, Prefix: not "" })
@@ -22,6 +24,12 @@ internal sealed record RewindPlan(string Bucket, S3RewindBody Counted, string Re
         {
             yield return "The root key has deleted versions of this bucket early since that moment. They cannot come back, and an object "
                 + "whose version of that time is gone looks absent.";
+        }
+
+        if (IsWholeSecond && Counted.InSameSecond is > 0 and var included)
+        {
+            yield return $"That moment includes {HumanText.Count(included, "change")} within its second. To undo those too, use --to "
+                + $"{RewindTime.Format(JustBeforeSecond)}.";
         }
 
         // Some tools print a listing's whole seconds with a fraction of zeros.
@@ -63,10 +71,7 @@ internal sealed record RewindPlan(string Bucket, S3RewindBody Counted, string Re
             .Add("bucket", Bucket).Add("prefix", plan.Prefix is "" ? null : plan.Prefix)
             .Add("to", RewindTime.Format(plan.To)).Add("read as", Reading);
         if (IsWholeSecond && plan.InSameSecond > 0)
-        {
-            DateTimeOffset justBefore = plan.To.AddMilliseconds(-plan.To.Millisecond - 1);
-            fields.Add("versions in that second", plan.InSameSecond).Add("to exclude them", RewindTime.Format(justBefore));
-        }
+            fields.Add("versions in that second", plan.InSameSecond).Add("to exclude them", RewindTime.Format(JustBeforeSecond));
 
         return fields
             .Add(S3RewoundKey.BringBack, plan.BroughtBack).Add(S3RewoundKey.Replace, plan.Replaced).Add(S3RewoundKey.Hide, plan.Hidden)

@@ -21,8 +21,9 @@ public sealed class RewindPlanTests
         await site.PutAsync("edited", 3);
 
         JsonElement plan = await PlanAsync(site, second);
-        await site.RunAsync("rewind", "photos", "--to", second, "--yes");
+        string warning = (await site.RunAsync("rewind", "photos", "--to", second, "--yes")).Error;
 
+        Assert.Contains("includes 2 changes within its second", warning, StringComparison.Ordinal);
         await site.Bucket.AssertHoldsAsync("edited", [2]);
         await site.Bucket.AssertHoldsAsync("new", [2]);
         Assert.Equal(2, plan.GetProperty("versions in that second").GetInt32());
