@@ -27,6 +27,7 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
     private CancellationTokenSource? _present;
     private int _waiting;
     private long _lastUse = time.GetTimestamp();
+    private bool _wasUsed;
 
     /// <summary>The id in the upload's URL. Any client that knows it can continue the upload.</summary>
     public string Id => id;
@@ -41,7 +42,10 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
     public TimeSpan TimeLeft => Record.LastUsed + Lifetime - time.GetUtcNow();
 
     /// <summary>Whether the upload may be deleted. The time of day may be wrong, so the steady clock must agree.</summary>
-    public bool HasExpired => TimeLeft < TimeSpan.Zero && time.GetElapsedTime(_lastUse) >= new[] { Lifetime, Calendar.Probation }.Min();
+    public bool HasExpired => TimeLeft < TimeSpan.Zero && time.GetElapsedTime(_lastUse) >= MinIdleTime;
+
+    // Nobody knows for how long an upload of an earlier run has been idle.
+    private TimeSpan MinIdleTime => _wasUsed || Lifetime < Calendar.Probation ? Lifetime : Calendar.Probation;
 
     private TimeSpan Lifetime => Record.Received == 0 ? EmptyRetention : Retention;
 
@@ -87,7 +91,7 @@ internal sealed class ResumableUpload(string id, UploadRecord record, UploadFile
     public void Save(UploadRecord changed)
     {
         Record = changed with { LastUsed = time.GetUtcNow() };
-        _lastUse = time.GetTimestamp();
+        (_lastUse, _wasUsed) = (time.GetTimestamp(), true);
         files.Save(id, Record);
     }
 

@@ -19,12 +19,13 @@ public sealed class UploadExpiryTests
         machine.Off = TimeSpan.FromDays(9);
         ResumableUploads uploads = Open();
 
-        uploads.Begin(record);
+        ResumableUpload second = uploads.Begin(record);
         Assert.NotNull(uploads.Find(first.Id));
 
         machine.Pass(Calendar.Probation);
+        machine.Off *= 2;
         uploads.Begin(record);
-        Assert.Null(uploads.Find(first.Id));
+        Assert.Equal((null, second), (uploads.Find(first.Id), uploads.Find(second.Id)));
 
         ResumableUploads Open() => new(folder.Path, "gateway", new SpoolSpace(folder.Path), machine);
     }
