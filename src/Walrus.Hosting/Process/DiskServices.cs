@@ -68,9 +68,14 @@ internal static class DiskServices
         .. from disk in disks.All
            from tenant in disk.Tenants
            where tenant is { IsInService: true, Part: { IsLeaving: false, IsReadOnly: false } }
-           group (disk.Space, tenant.Node) by disk.Mount!.FileSystem into sharing
-           select ToFreeSpace(sharing.Key, sharing.First().Space, sharing.Select(static use => use.Node).Distinct()),
+           group (disk.Space, Tenant: tenant) by disk.Mount!.FileSystem into sharing
+           let free = ToFreeSpace(sharing.Key, sharing.First().Space, sharing.Select(static use => use.Tenant.Node).Distinct())
+           select free with { Unused = free.Unused - sharing.Sum(static use => CountBytesSince(use.Space, use.Tenant)) },
     ];
+
+    /// <summary>Counts the slivers that a measurement has missed. A snapshot or a burst of uploads can fill a disk between two.</summary>
+    private static long CountBytesSince(DiskSpace space, DiskTenant tenant) =>
+        space.Slivers.TryGetValue(tenant.Node, out long measured) ? Math.Max(tenant.StoredBytes - measured, 0) : 0;
 
     private static FreeSpace ToFreeSpace(string fileSystem, DiskSpace space, IEnumerable<string> nodes) =>
         new(Math.Max(0, space.Room), [.. nodes])

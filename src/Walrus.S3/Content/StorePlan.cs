@@ -29,6 +29,9 @@ internal enum StorePurpose
     Conversion,
 
     Snapshot,
+
+    /// <summary>Stores no blob, but writes a long row of the catalog again, to hide or to lock its object.</summary>
+    Deletion,
 }
 
 /// <summary>Describes how files are stored.</summary>

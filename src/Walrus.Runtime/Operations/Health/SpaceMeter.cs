@@ -115,6 +115,8 @@ internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskRe
         return room > 0 ? room : free.Sum(static part => Math.Min(part.Bytes, 0));
     }
 
+    public int CountFileSystems() => disks?.MeasureFreeSpace()?.Length ?? 0;
+
     private Dictionary<string, int> CountShards(IReadOnlyList<LocalNode> local)
     {
         return replica.Read(machine => machine.CurrentCommittee.Members

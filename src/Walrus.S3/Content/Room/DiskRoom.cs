@@ -24,6 +24,7 @@ internal sealed class DiskRoom(SpaceMeter meter, NetworkClock clock)
         {
             { Purpose: StorePurpose.Snapshot } => 0,
             { Purpose: StorePurpose.Upload } or { Grows: true } => 1.0 / 2,
+            { Purpose: StorePurpose.Deletion } => 1.0 / 4,
             _ => 1.0 / 16,
         };
 

@@ -14,7 +14,7 @@ namespace Walrus.S3.Content.Room;
 /// <remarks>
 /// Freeing a deleted file's space takes two writes. First, a rewrite copies the remaining files of its blob to a new blob. Then a snapshot
 /// saves the catalog. Uploads must leave space for both writes. This space is called the reserve. Uploads must also leave enough WAL to
-/// keep all data for 14 more days.
+/// keep all data for 14 more days, and the room that it takes to delete the objects with <see cref="LongRows"/>.
 /// </remarks>
 internal sealed class StoreBudget(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, LockTerms terms, DiskRoom disks, SpaceMeter meter,
@@ -37,7 +37,7 @@ internal sealed class StoreBudget(
     // Snapshots and each new log of the names repeat the waiting files, and requests wait for that log.
     private const long MaxBytesForLoneFiles = 64 << 20;
 
-    private static readonly StorePlan Uploading = new(StorePurpose.Upload);
+    private static readonly StorePlan Uploading = new(StorePurpose.Upload), Deleting = new(StorePurpose.Deletion);
 
     private readonly Lock _lock = new();
     private readonly HashSet<Claim> _claims = [];
@@ -49,6 +49,10 @@ internal sealed class StoreBudget(
     private int _mediumFilesInFlight;
     private double _lastRoomOnDisks;
     private long _bytesPerEntry = RowBytes;
+
+    // The bytes that deleting all objects with long rows would write. They are counted again after each snapshot.
+    private long _bytesToHide;
+    private volatile SnapshotState? _countedAt;
 
     /// <summary>The capacity that must remain free after an upload, so that one rewrite and one snapshot still fit.</summary>
     public long Reserve => Math.Min(sizes.LargestBlob + sizes.SnapshotRoom + RoomForEntries(_backlog.Entries), Share(MaxReserveShare));
@@ -65,7 +69,7 @@ internal sealed class StoreBudget(
     public Shortage? MissingReserve => CanSave && account.HasSpaceFor(Reserve / 4) ? null : FindShortage(DemandOfBlob(0, Uploading));
 
     /// <summary>The number of encoded bytes that can still be uploaded to the disks.</summary>
-    public double RoomOnDisks => Math.Max(disks.MeasureFor(Uploading), 0);
+    public double RoomOnDisks => Math.Max(disks.MeasureFor(Uploading) - DiskRoomToLeave(Uploading), 0);
 
     /// <summary>Whether the disks are completely full, or still too full for the last refused upload.</summary>
     public bool AreDisksFull => RoomOnDisks < (_refused?.DiskBytes ?? 1);
@@ -114,14 +118,19 @@ internal sealed class StoreBudget(
 
     private long RoomForWaitingFiles => sizes.SliverBytes(_backlog.Usage.PendingBytes, BucketEncoding.Full);
 
-    private long RoomForUnsavedRows => RoomForEntries(_backlog.UnsavedEntries) + sizes.SliverBytes(_addedRows.Bytes, BucketEncoding.Full);
+    // Long rows are counted one by one, so they must not count again by raising the average.
+    private long OrdinaryEntryBytes => Math.Min(_bytesPerEntry, LongRows.OrdinaryBytes);
+
+    private long UnsavedRowBytes => _backlog.UnsavedEntries * OrdinaryEntryBytes + _addedRows.Bytes;
+
+    private long RoomForUnsavedRows => RoomForRows(UnsavedRowBytes);
 
     private long RoomForBacklog =>
         _backlog.PackingBytes + Math.Min(RoomForWaitingFiles, Reserve) + Math.Max(RoomForUnsavedRows - RoomForChanges, 0);
 
     // Add RoomForChanges, because maintenance may keep changing the catalog until the snapshot is taken.
     private long RoomForNextSnapshot => sizes.SnapshotRoom + RoomForWaitingFiles
-        + Math.Min(RoomForEntries(_backlog.UnsavedEntries) + RoomForChanges, RoomForEntries(_backlog.Entries));
+        + Math.Min(RoomForUnsavedRows + RoomForChanges, RoomForEntries(_backlog.Entries));
 
     // The funds reserved for maintenance: enough for one snapshot and for rewriting one blob. A nearly empty server needs less, because it
     // has less to rewrite.
@@ -141,8 +150,10 @@ internal sealed class StoreBudget(
             _addedRows.Observe(state);
         }
 
-        _lastRoomOnDisks = RoomOnDisks;
-        meter.ReservedCapacity = Reserve;
+        if (_countedAt is not { } counted || counted.Head != state.Head)
+            await CountLongRowsAsync(state);
+        _lastRoomOnDisks = Math.Max(disks.MeasureFor(Uploading), 0);
+        meter.ReservedCapacity = Reserve + RoomForRows(_bytesToHide);
         meter.MeasureUploadRoom ??= () => RoomOnDisks;
         return backlog.Usage;
     }
@@ -182,12 +193,10 @@ internal sealed class StoreBudget(
     }
 
     /// <summary>Returns the space that the next snapshot needs if it has to save this many more bytes of catalog rows.</summary>
-    public Demand DemandOfSnapshotWith(long rowBytes) => DemandOfFiles(
-        _backlog.UnsavedEntries * _bytesPerEntry + _backlog.Usage.PendingBytes + rowBytes, new StorePlan(StorePurpose.Snapshot));
+    public Demand DemandOfSnapshotWith(long rowBytes) =>
+        DemandOfFiles(UnsavedRowBytes + _backlog.Usage.PendingBytes + rowBytes, new StorePlan(StorePurpose.Snapshot));
 
-    /// <summary>Returns the space that new rows need. No snapshot has taken space on the disks for the earlier ones yet.</summary>
-    public Demand DemandOfRows(long bytes) =>
-        new(sizes.SliverBytes(bytes, BucketEncoding.Full), sizes.SliverBytes(bytes + _addedRows.Bytes, BucketEncoding.Full), Uploading);
+    public Demand DemandOfRows(long bytes) => new(RoomForRows(bytes), RoomForRows(bytes), Uploading);
 
     /// <summary>Counts new rows of the catalog if they fit without using the reserve, and returns whether they do.</summary>
     public bool TryAdmitRows(long bytes)
@@ -208,11 +217,50 @@ internal sealed class StoreBudget(
             _addedRows.Add(-bytes);
     }
 
-    /// <summary>Counts the row of a stored object if it is much larger than the average that its upload was admitted with.</summary>
-    public void CountLongRow(long bytes)
+    /// <summary>
+    /// Counts a new version's row if it is much larger than the average that its upload was admitted with. In a versioned bucket, also sets
+    /// aside the room for its deletion, and counts the row of the version that it hides.
+    /// </summary>
+    public void CountVersion(KeyState state, StoredObject version)
+    {
+        long bytes = RowSize.Of(version);
+        (long hidden, long toHide) = state.Bucket.Settings.Versioning == Versioning.Off
+            ? (0, 0)
+            : (LongRows.SizeOfHiding(state.Current), LongRows.SizeOfHiding(version));
+        lock (_lock)
+        {
+            _addedRows.Add(Math.Max(bytes - 2 * OrdinaryEntryBytes, 0) + hidden);
+            _bytesToHide = Math.Max(_bytesToHide - hidden, 0) + toHide;
+        }
+    }
+
+    /// <summary>Changes the bytes that are set aside for deleting objects with long rows.</summary>
+    public void SetAsideForHiding(long bytes)
     {
         lock (_lock)
-            _addedRows.Add(Math.Max(bytes - 2 * _bytesPerEntry, 0));
+            _bytesToHide = Math.Max(_bytesToHide + bytes, 0);
+    }
+
+    /// <summary>
+    /// Counts a long row that a deletion or a lock writes again. It may take the room that uploads have left for deletions, and a part of
+    /// the reserve. Only the root key may take the rest.
+    /// </summary>
+    /// <exception cref="S3Exception">There is no room.</exception>
+    public void AdmitLongRow(long bytes, bool isRoot)
+    {
+        if (bytes == 0)
+            return;
+        lock (_lock)
+        {
+            Demand demand = new(RoomForRows(bytes), DiskRoomForRows(bytes), Deleting);
+            if (!isRoot && FindShortage(demand) is { } shortage)
+            {
+                string advice = $"The object's name and metadata are long, so recording this change needs {shortage}.";
+                throw S3Exception.SlowDown(Explain(shortage, advice));
+            }
+
+            _addedRows.Add(bytes);
+        }
     }
 
     public bool Fits(Demand demand) => FindShortage(demand) is null;
@@ -231,7 +279,7 @@ internal sealed class StoreBudget(
             return new Shortage(missing > 0 ? missing : needed, IsOnDisks: false);
         }
 
-        double missingOnDisks = demand.DiskBytes - disks.MeasureFor(demand.Plan);
+        double missingOnDisks = demand.DiskBytes + DiskRoomToLeave(demand.Plan) - disks.MeasureFor(demand.Plan);
         return demand.DiskBytes > 0 && missingOnDisks > 0 ? new Shortage((long)Math.Ceiling(missingOnDisks), IsOnDisks: true) : null;
     }
 
@@ -353,14 +401,40 @@ internal sealed class StoreBudget(
         { Purpose: StorePurpose.Snapshot } => 0,
         { Purpose: StorePurpose.Packing } => sizes.SnapshotRoom,
         { Purpose: StorePurpose.Lock } => Reserve * 3 / 4,
-        { Purpose: StorePurpose.Upload } => Reserve + RoomForBacklog,
-        { Grows: true } => Math.Max(Reserve + RoomForBacklog, RoomForNextSnapshot) + Share(UploadShare),
+        { Purpose: StorePurpose.Deletion } => Reserve * 3 / 4 + _backlog.PackingBytes + RoomForRows(_addedRows.Bytes),
+        { Purpose: StorePurpose.Upload } => Reserve + RoomForBacklog + RoomForRows(_bytesToHide),
+        { Grows: true } => Math.Max(RoomToLeave(Uploading), RoomForNextSnapshot) + Share(UploadShare),
         _ => RoomForNextSnapshot,
     };
 
+    /// <summary>Returns the space that a write must leave on the disks for rows, beyond the margin of <see cref="DiskRoom"/>.</summary>
+    private long DiskRoomToLeave(StorePlan plan) => plan switch
+    {
+        { Purpose: StorePurpose.Deletion } => RoomForRows(_addedRows.Bytes),
+        { Purpose: StorePurpose.Upload } or { Grows: true } => RoomForRows(_addedRows.Bytes) + DiskRoomForRows(_bytesToHide),
+        _ => 0,
+    };
+
+    private async Task CountLongRowsAsync(SnapshotState state)
+    {
+        long before = Volatile.Read(ref _bytesToHide);
+        long counted = await catalog.ReadAsync(LongRows.MeasureAsync);
+        lock (_lock)
+        {
+            // The query may have missed the objects that were stored while it ran.
+            _bytesToHide = counted + Math.Max(_bytesToHide - before, 0);
+            _countedAt = state;
+        }
+    }
+
     private long Share(double share) => (long)(share * account.Capacity);
 
-    private long RoomForEntries(long entries) => sizes.SliverBytes(entries * _bytesPerEntry, BucketEncoding.Full);
+    private long RoomForEntries(long entries) => RoomForRows(entries * _bytesPerEntry);
+
+    private long RoomForRows(long bytes) => sizes.SliverBytes(bytes, BucketEncoding.Full);
+
+    // Until a snapshot has saved a row, each disk has it twice: in the commit log and in the log of the names.
+    private long DiskRoomForRows(long bytes) => bytes == 0 ? 0 : RoomForRows(bytes) + 2 * bytes * meter.CountFileSystems();
 
     private ValueTask RequireRenewalFundsAsync(ulong cost, long newUnits) => account.RequireFundsAsync(
         ulong.CreateSaturating((UInt128)BalanceFor(FundedTime, newUnits) + cost),
@@ -403,7 +477,7 @@ internal sealed class StoreBudget(
     private bool HasRoomToWait(long length)
     {
         long room = sizes.EncodedLength(0, BucketEncoding.Full) + 2 * sizes.SliverBytes(length, BucketEncoding.Full);
-        return 2 * (RoomForWaitingFiles + sizes.SliverBytes(length, BucketEncoding.Full)) <= _lastRoomOnDisks
+        return 2 * (RoomForWaitingFiles + sizes.SliverBytes(length, BucketEncoding.Full)) <= _lastRoomOnDisks - DiskRoomToLeave(Uploading)
             && account.HasSpaceFor(room + _claimedBytes + RoomForWaitingFiles + RoomToLeave(Uploading));
     }
 

@@ -71,8 +71,9 @@ internal sealed class DeleteEndpoints(
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    private MarkerRoom ClaimRoom(S3Request request, Deletion[] entries) =>
-        new(budget, request.Bucket, from entry in entries where entry is { Version: null, Refusal: null } select entry.Key);
+    private MarkerRoom ClaimRoom(S3Request request, Deletion[] entries) => new(
+        budget, request.Bucket, from entry in entries where entry is { Version: null, Refusal: null } select entry.Key,
+        isRoot: request.Caller.Key is { IsRoot: true });
 
     /// <summary>Deletes one entry. A rejected entry changes nothing, so it does not affect the others.</summary>
     private async Task<XElement> DeleteEntryAsync(SqlSession db, S3Request request, Deletion entry, MarkerRoom room)

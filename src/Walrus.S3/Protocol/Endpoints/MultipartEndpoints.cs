@@ -6,6 +6,7 @@ using Walrus.Client.S3;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Admission;
@@ -19,7 +20,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// </summary>
 internal sealed class MultipartEndpoints(
     S3Setup setup, CatalogDatabase catalog, PartReceiver receiver, ContentStore store, VersionLocker locker, RequestBudget budget,
-    NetworkClock clock)
+    StoreBudget room, NetworkClock clock)
 {
     private DateTimeOffset Now => clock.Calendar.GetUtcNow();
 
@@ -154,6 +155,7 @@ internal sealed class MultipartEndpoints(
         Conditions.RequireForWrite(request, current?.Summary);
         await db.DeleteUploadAsync(upload.Id, kept: assembled.Parts);
         ObjectSummary created = await db.PutObjectAsync(state, assembled);
+        room.CountVersion(state, assembled);
         db.Events.AddCreation(state.Bucket, EventNames.CompleteUpload, created, assembled.Headers, request.EventOrigin);
         return created;
     }

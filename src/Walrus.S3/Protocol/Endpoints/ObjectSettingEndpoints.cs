@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Admission;
@@ -13,7 +14,8 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>
 /// The endpoints for a version's ACL, tags, retention and legal hold. Changing these settings does not create a new version.
 /// </summary>
-internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, ContentStore store, VersionLocker locker, NetworkClock clock)
+internal sealed class ObjectSettingEndpoints(
+    CatalogDatabase catalog, ContentStore store, StoreBudget budget, VersionLocker locker, NetworkClock clock)
 {
     public static Task GetAclAsync(S3Request request)
     {
@@ -52,14 +54,14 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, ContentSto
 
     public async Task DeleteTagsAsync(S3Request request)
     {
-        await ChangeAsync(request, static (_, stored) => stored with { Tags = null });
+        await GrowAsync(request, static (_, stored) => stored with { Tags = null });
         request.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
     public async Task PutRetentionAsync(S3Request request)
     {
         Retention? retention = request.Permit.Context.Retention;
-        ObjectSummary changed = await ChangeAsync(request, (bucket, stored) =>
+        ObjectSummary changed = await LockAsync(request, (bucket, stored) =>
         {
             LockDocument.RequireLock(bucket);
             if (retention != stored.Retention)
@@ -69,7 +71,7 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, ContentSto
         await locker.SecureAsync(changed, request.Aborted);
     }
 
-    public Task PutHoldAsync(S3Request request) => ChangeAsync(request, (bucket, stored) =>
+    public Task PutHoldAsync(S3Request request) => LockAsync(request, (bucket, stored) =>
     {
         LockDocument.RequireLock(bucket);
         return stored with { LegalHold = request.Permit.Context.LegalHold };
@@ -84,18 +86,28 @@ internal sealed class ObjectSettingEndpoints(CatalogDatabase catalog, ContentSto
 
     private static S3Exception NoLock(string kind) => new(404, "NoSuchObjectLockConfiguration", $"The version has no {kind}.");
 
-    /// <summary>Makes a change that may need room. A lock needs next to none, and can be set on a full server.</summary>
+    /// <summary>Makes a change that needs room like an upload if the row grows, or if it is long and must be written again.</summary>
     private async Task GrowAsync(S3Request request, Func<Bucket, ObjectAttributes, ObjectAttributes> change)
     {
-        ObjectAttributes before = request.RequireObject(request.Found.Object).Summary.Attributes;
-        long growth = RowSize.Of(change(request.Bucket, before)) - RowSize.Of(before);
-        await store.AdmitSettingAsync(request, growth);
+        StoredObject before = request.RequireObject(request.Found.Object);
+        ObjectSummary summary = before.Summary;
+        StoredObject after = before with { Summary = summary with { Attributes = change(request.Bucket, summary.Attributes) } };
+        await store.AdmitSettingAsync(request, Math.Max(RowSize.Of(after) - RowSize.Of(before), LongRows.SizeOfChange(after)));
         await ChangeAsync(request, change);
+        if (request.Bucket.Settings.Versioning != Versioning.Off && summary.Superseded is null)
+            budget.SetAsideForHiding(LongRows.SizeOfHiding(after) - LongRows.SizeOfHiding(before));
+    }
+
+    /// <summary>Changes a lock, which must also be possible on a full server.</summary>
+    private Task<ObjectSummary> LockAsync(S3Request request, Func<Bucket, ObjectAttributes, ObjectAttributes> change)
+    {
+        long bytes = LongRows.SizeOfChange(request.RequireObject(request.Found.Object));
+        budget.AdmitLongRow(bytes, isRoot: request.Caller.Key is { IsRoot: true });
+        return ChangeAsync(request, change);
     }
 
     private async Task<ObjectSummary> ChangeAsync(S3Request request, Func<Bucket, ObjectAttributes, ObjectAttributes> change)
     {
-        request.RequireObject(request.Found.Object);
         ObjectSummary changed = await catalog.WriteAsync(
             async db =>
             {

@@ -11,6 +11,9 @@ public sealed class RowRoomTests(Networks networks)
     // This many requests would add several times the reserve of 1 MB.
     private const int Attempts = 400;
 
+    // Writing this many long rows again takes more than twice the reserve.
+    private const int LongObjects = 60;
+
     [Fact]
     public async Task Deleting_keys_that_never_existed_leaves_room_for_a_rewind_and_for_real_deletions()
     {
@@ -53,6 +56,71 @@ public sealed class RowRoomTests(Networks networks)
         await AssertRootCanRewindAsync(root, application, good);
     }
 
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("tags")]
+    [InlineData("overwrites")]
+    public async Task A_key_can_delete_its_long_rows_on_a_full_server_and_leaves_room_for_a_rewind(string change)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 12_000_000);
+        (TestBucket root, TestBucket application, DateTimeOffset good) = await FillAsync(network, longRows: LongObjects);
+
+        for (int number = 0; number < LongObjects && change != "nothing"; number++)
+        {
+            Reply reply = change == "tags"
+                ? await application.SendAsync($"PUT long {number}?tagging", DescribeTags())
+                : await application.SendAsync($"PUT long {number}", []);
+            if (reply.Status != 200)
+                reply.Is("403 QuotaExceeded");
+        }
+
+        for (int number = 0; number < LongObjects; number++)
+            await application.DeleteAsync($"long {number}");
+
+        await AssertRootCanRewindAsync(root, application, good);
+    }
+
+    [Fact]
+    public async Task Long_rows_for_which_no_room_was_left_are_hidden_only_as_far_as_the_reserve_allows()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: 12_000_000);
+        TestBucket root = await TestBucket.CreateAsync(network), application = await root.WithKeyAsync(new());
+        await PutLongRowsAsync(application, LongObjects);
+        await root.CreateClient().TakeSnapshotAsync(default);
+        await UploadUntilRefusedAsync(application);
+        await network.S3.SetUndoAsync(root.Name, TimeSpan.FromDays(1));
+
+        Reply reply;
+        int deleted = 0;
+        do
+            reply = await application.SendAsync($"DELETE long {deleted}");
+        while (reply.Status == 204 && ++deleted < LongObjects);
+
+        reply.Is("503 SlowDown");
+        await root.DeleteAsync($"long {deleted}");
+        await application.DeleteAsync("filler 0");
+        await root.CreateClient().TakeSnapshotAsync(default);
+    }
+
+    private static async Task PutLongRowsAsync(TestBucket application, int count)
+    {
+        for (int number = 0; number < count; number++)
+        {
+            (await application.SendAsync($"PUT long {number}", [], $"x-amz-meta-noise: {Noise(7000)}")).Is("200");
+            (await application.SendAsync($"PUT long {number}?tagging", DescribeTags())).Is("200");
+        }
+    }
+
+    private static async Task UploadUntilRefusedAsync(TestBucket application)
+    {
+        Reply reply;
+        int number = 0;
+        do
+            reply = await application.SendAsync($"PUT filler {number++}", TestBucket.Bytes(100_000));
+        while (reply.Status == 200);
+        reply.Is("403 QuotaExceeded");
+    }
+
     private static async Task<Reply> GrowAsync(TestBucket application, string rows, int number)
     {
         string metadata = $"x-amz-meta-noise: {Noise(7000)}";
@@ -70,18 +138,17 @@ public sealed class RowRoomTests(Networks networks)
     }
 
     private static async Task<(TestBucket Root, TestBucket Application, DateTimeOffset Good)> FillAsync(
-        WalrusNetwork network, int emptyObjects = 0)
+        WalrusNetwork network, int emptyObjects = 0, int longRows = 0)
     {
         TestBucket root = await TestBucket.CreateAsync(network), application = await root.WithKeyAsync(new());
         await network.S3.SetUndoAsync(root.Name, TimeSpan.FromDays(1));
         await root.PutAsync("good", [1]);
         await Task.WhenAll(Enumerable.Range(0, emptyObjects).Select(number => root.PutAsync($"empty {number}", [])));
+        await PutLongRowsAsync(application, longRows);
+        if (longRows > 0)
+            await root.CreateClient().TakeSnapshotAsync(default);
         DateTimeOffset good = await root.CreateClient().MarkAsync(root.Name);
-        Reply reply;
-        do
-            reply = await application.SendAsync("PUT filler", TestBucket.Bytes(100_000));
-        while (reply.Status == 200);
-        reply.Is("403 QuotaExceeded");
+        await UploadUntilRefusedAsync(application);
         return (root, application, good);
     }
 
