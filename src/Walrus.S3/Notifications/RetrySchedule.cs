@@ -1,3 +1,5 @@
+using Walrus.Grains.Notifying;
+
 namespace Walrus.S3.Notifications;
 
 /// <summary>

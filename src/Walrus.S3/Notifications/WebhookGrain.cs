@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Orleans.Placement;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Notifying;
 using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;

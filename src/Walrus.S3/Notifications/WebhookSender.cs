@@ -1,3 +1,4 @@
+using Walrus.Grains.Notifying;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;

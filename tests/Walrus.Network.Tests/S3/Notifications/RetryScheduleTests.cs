@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Walrus.Grains.Notifying;
 using Walrus.S3.Notifications;
 
 namespace Walrus.S3.Tests.Notifications;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Walrus.Grains.Notifying;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Notifications;
