@@ -127,6 +127,7 @@ internal static class CommandLine
             NodeAdminCommand.Create(console),
             BackupCommands.CreateBackup(console),
             BackupCommands.CreateRestore(console),
+            NotifyTestCommand.Create(console),
             TokenCommand.Create(console)),
         new("For developers",
             JsonCommand.Create(console),

@@ -23,6 +23,7 @@ using Walrus.Gateway.Relaying;
 using Walrus.Gateway.Resuming;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
+using Walrus.Grains.Notifying;
 using Walrus.Grains.Time;
 using Walrus.OpenApi.Pages;
 using Walrus.ServiceDefaults;
@@ -79,6 +80,7 @@ public static class GatewayApi
             ActivatorUtilities.CreateInstance<AdminEndpoints>(services, token).Map(routes);
         if (services.GetService<INodeAdministration>() is { } nodes)
             new RehearsalEndpoint(nodes, options.AdminToken).Map(routes);
+        new NotifyEndpoint(services.GetService<MessageSender>(), options.AdminToken).Map(routes);
     }
 
     private static void MapHoldings(IEndpointRouteBuilder routes, IServiceProvider services)

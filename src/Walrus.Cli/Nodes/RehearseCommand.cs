@@ -5,7 +5,6 @@ using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
-using Walrus.Cli.Tokens;
 using Walrus.Client.Http;
 using Walrus.Client.Payments;
 
@@ -16,25 +15,19 @@ namespace Walrus.Cli.Nodes;
 /// </summary>
 internal static class RehearseCommand
 {
-    private const string OtherToken = "Use the token of the gateway's --admin-token-file.";
-
     public static Command Create(CommandConsole console)
     {
         Argument<string> node = new("NODE") { Description = "Name of the node, or its position in the network, from 0." };
-        Option<string> token = new("--admin-token-file")
-        {
-            Description = "File with the gateway's admin token. The server's own user needs none on its machine.",
-            HelpName = "FILE",
-        };
+        AdminTokenOption token = new(console);
         ServerChoice server = new(console);
-        Command command =
-            new("rehearse", "Lists the shards that the node could not prove if a storage challenge were held now.") { node, token };
+        Command command = new("rehearse", "Lists the shards that the node could not prove if a storage challenge were held now.")
+        {
+            node, token.Option,
+        };
         server.AddTo(command);
         command.SetAction(parsed =>
         {
-            string? secret = parsed.GetValue(token) is { } file ? UploadTokens.ReadSecret(token, file, console).Trim() : null;
-            if (secret?.Any(char.IsControl) == true)
-                throw new CommandFailedException($"The file '{parsed.GetValue(token)}' must hold one line of text.", OtherToken);
+            string? secret = token.Read(parsed);
             // A large node needs minutes to read its data, so the request has no timeout.
             FieldReport report = server.Ask(
                 parsed, (gateway, cancellationToken) => RehearseAsync(gateway.Uploads, parsed.GetValue(node)!, secret, cancellationToken));
@@ -69,10 +62,8 @@ internal static class RehearseCommand
 
     private static CommandFailedException Refusal(HttpStatusCode code, byte[] body, string? token)
     {
-        if (code == HttpStatusCode.Unauthorized && token is null)
-            return new("The gateway needs an admin token.", "Run this on the server, as root or as its user, or add --admin-token-file.");
         if (code == HttpStatusCode.Unauthorized)
-            return new("The gateway refused the admin token.", OtherToken);
+            return AdminTokenOption.Refusal(token);
         string reason = ErrorEnvelope.TryParse(body, (int)code, out ErrorEnvelope? envelope) ? envelope.Message
             : body.Length == 0 ? "nothing" : Encoding.UTF8.GetString(body);
         return new(

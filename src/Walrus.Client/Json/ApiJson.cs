@@ -163,6 +163,8 @@ internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, st
 [JsonSerializable(typeof(NetworkStatusBody))]
 [JsonSerializable(typeof(HistoryBody))]
 [JsonSerializable(typeof(SavedIncidents))]
+[JsonSerializable(typeof(NoticeBookBody))]
+[JsonSerializable(typeof(MessageBody))]
 [JsonSerializable(typeof(StakingBody))]
 [JsonSerializable(typeof(EvmProofBody))]
 [JsonSerializable(typeof(EvmReadProofBody))]

@@ -252,7 +252,8 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("Sent only between processes. The network's warnings include these.")] string[]? Warnings = null,
     [OmitNull, Description("The Aspire resource that it belongs to.")] string? Resource = null,
     [OmitNull, Description("Sent only between processes, for the network's history.")] IncidentBody[]? Incidents = null,
-    [OmitNull, Description("Sent only between processes: its nodes that were repaired after a failed proof.")] string[]? Repaired = null)
+    [OmitNull, Description("Sent only between processes: its nodes that were repaired after a failed proof.")] string[]? Repaired = null,
+    [OmitNull, Description("Sent only between processes, so that each incident is sent once.")] NoticeBookBody? Notices = null)
 {
     /// <summary>Calls each process by the name of its resource, unless that name would fit another process too.</summary>
     public static IEnumerable<ProcessStatusBody> NameByResource(IReadOnlyCollection<ProcessStatusBody> processes) =>

@@ -7,7 +7,6 @@ using Walrus.Client.Json;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Contracts.Nodes;
-using Walrus.ServiceDefaults;
 
 namespace Walrus.Gateway.Administration;
 
@@ -35,13 +34,8 @@ internal sealed class RehearsalEndpoint(INodeAdministration nodes, AdminToken? t
 
     private async Task AnswerAsync(HttpContext http)
     {
-        if (!ServerOwner.Sent(http.Request) && !(token is not null && AdminEndpoints.HasToken(http.Request, token)))
-        {
-            http.Response.Headers.WWWAuthenticate = "Bearer";
-            await http.ErrorAsync(
-                ErrorStatus.Unauthenticated, "ADMIN_TOKEN_REQUIRED", "ask as the server's user on its machine, or send the admin token");
+        if (!await OwnerOrAdmin.AdmitAsync(http, token))
             return;
-        }
 
         string name = (string)http.Request.RouteValues["node"]!;
         IReadOnlyList<ControlledNode> all = await nodes.ListAsync(http.RequestAborted);

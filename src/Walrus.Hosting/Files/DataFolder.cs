@@ -125,8 +125,8 @@ internal sealed record DataFolder(string Root)
     /// <summary>The readings behind the forecasts. <c>OutlookHistory</c> writes them.</summary>
     public string Outlook => Of(OutlookHistory.FileName);
 
-    /// <summary>The process's incidents and its index of epochs. <c>HistoryJob</c> writes both.</summary>
-    public HistoryFolder History => new(Of("incidents.json"), Of("epochs.index"));
+    /// <summary>The process's incidents and its index of epochs, from <c>HistoryJob</c>, and the book of <c>Notifier</c>.</summary>
+    public HistoryFolder History => new(Of("incidents.json"), Of("epochs.index")) { NoticeFile = Of("notices.json") };
 
     /// <summary>The index of a node's slivers in Azure, which its store writes. It exists once this folder has opened them.</summary>
     public string AzureIndex(string node) => Path.Combine(Root, "azure-index", node);

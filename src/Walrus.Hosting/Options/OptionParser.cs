@@ -38,6 +38,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             DataFolder = folder,
             Memory = Get(OptionTable.Memory),
             TracesAll = Get(OptionTable.TraceAll),
+            NotifyUrl = Get(OptionTable.NotifyUrl),
             Nodes = Get(OptionTable.Nodes),
             Shards = Get(OptionTable.Shards),
             Epoch = Get(OptionTable.Epoch),

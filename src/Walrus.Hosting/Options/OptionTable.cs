@@ -59,6 +59,9 @@ internal static class OptionTable
         "memory", Size(), "the container's limit, or the machine's memory", "total memory, from which all budgets and caches are sized");
     public static readonly TypedOption<bool> TraceAll = Add(
         "trace-all", Flag, false, "also send traces of background work, polls and grain calls to OTEL_EXPORTER_OTLP_ENDPOINT");
+    public static readonly TypedOption<Uri?> NotifyUrl = Optional(
+        "notify-url", WebhookOptions.Url, "none",
+        "gets a message when an incident begins or ends, such as a Slack webhook; set Walrus__NotifyUrl").AsGuard();
     public static readonly TypedOption<ClusterSecret?> ClusterSecret = Optional(
         "cluster-secret", Secret, "none",
         "joins the cluster in ConnectionStrings:walrusdb, and derives all its keys; set Walrus__ClusterSecret, not the option").AsGuard();

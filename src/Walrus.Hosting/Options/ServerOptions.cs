@@ -253,6 +253,9 @@ public sealed record ServerOptions
     /// <summary>Whether background work, polls and grain calls are traced too.</summary>
     internal bool TracesAll { get; init; }
 
+    /// <summary>The secret URL that gets messages about incidents, or null to send none.</summary>
+    internal Uri? NotifyUrl { get; init; }
+
     /// <summary>Provides access to <see cref="Disks"/>. Tests replace it to simulate disk failures.</summary>
     internal IDiskHardware Hardware { get; init; } = LocalHardware.Instance;
 

@@ -3,9 +3,12 @@ using Walrus.S3.Model;
 
 namespace Walrus.Hosting.Options;
 
-/// <summary>Reads the webhooks of S3. Error messages omit the values, because a webhook's URL often contains a secret.</summary>
+/// <summary>Reads the options of webhooks. Error messages omit the values, because a webhook's URL often contains a secret.</summary>
 internal static class WebhookOptions
 {
+    public static ValueFormat<Uri?> Url { get; } = (ValueFormats.Url with { IsSecret = true }).Where(
+        "an http or https URL without a user name", static url => url.UserInfo.Length == 0);
+
     public static ValueFormat<IReadOnlyDictionary<string, Uri>?> Urls { get; } = (ValueFormats.NamedUrls with { IsSecret = true }).Where(
         "a comma-separated list of NAME=URL, with names of letters, digits, hyphens and underscores, and no user name in a URL",
         static urls => urls.All(static target => Webhook.IsValidName(target.Key) && target.Value.UserInfo.Length == 0));

@@ -95,7 +95,7 @@ public sealed class CommandLineTests
             "generate-wallet", "balance", "get-wal", "send-wal", "read-balance", "stake",
             "list-staked-wal", "request-withdraw-stake", "withdraw-stake",
             "status", "history", "info", "health", "verify",
-            "cluster", "genesis", "operator", "node", "node-admin", "backup", "restore", "token",
+            "cluster", "genesis", "operator", "node", "node-admin", "backup", "restore", "notify-test", "token",
             "json", "completion", "register", "encode", "decode", "convert-blob-id", "bench", "bench-table",
         ];
         Assert.Equal(expected, names.Where(name => name.Length > 0 && char.IsAsciiLetterLower(name[0])));

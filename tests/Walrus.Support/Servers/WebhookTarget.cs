@@ -47,6 +47,9 @@ internal sealed class WebhookTarget : IDisposable
     /// <summary>The location that every response names, which matters only for a redirect.</summary>
     public Uri? Location { get; set; }
 
+    /// <summary>The pause that every response asks for, if any.</summary>
+    public int? RetryAfterSeconds { get; set; }
+
     /// <summary>The events that got a status of 200, in the order of their arrival.</summary>
     public ReceivedEvent[] Accepted => [.. _accepted];
 
@@ -158,8 +161,9 @@ internal sealed class WebhookTarget : IDisposable
             _accepted.Enqueue(received);
         Interlocked.Increment(ref _requests);
 
+        string pause = RetryAfterSeconds is { } seconds ? $"Retry-After: {seconds}\r\n" : "";
         string response =
-            $"HTTP/1.1 {status} Status\r\nLocation: {Location ?? Url}\r\nContent-Type: text/html\r\nContent-Length: 0\r\n\r\n";
+            $"HTTP/1.1 {status} Status\r\nLocation: {Location ?? Url}\r\n{pause}Content-Type: text/html\r\nContent-Length: 0\r\n\r\n";
         if (mode == TargetMode.Responding)
             await connection.SendAsync(Encoding.ASCII.GetBytes(response));
         else if (mode != TargetMode.Silent)

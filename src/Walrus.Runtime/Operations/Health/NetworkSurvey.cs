@@ -65,6 +65,13 @@ internal sealed class NetworkSurvey(
         return [.. processes.SelectMany(static process => process?.Problems ?? [])];
     }
 
+    /// <summary>Lists the reports of the processes that respond. This needs no database.</summary>
+    public async Task<ProcessStatusBody[]> ListReportsAsync()
+    {
+        ProcessStatusBody?[] processes = await Task.WhenAll(ListSilos().Select(QueryProcessAsync));
+        return [.. ProcessStatusBody.NameByResource([.. processes.OfType<ProcessStatusBody>()])];
+    }
+
     private SiloAddress[] ListSilos() => [.. silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Union([silos.SiloAddress])];
 
     private async Task<SurveyResult> SurveyAsync()
@@ -92,7 +99,7 @@ internal sealed class NetworkSurvey(
             NetworkStatusBody body = new(
                 Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes,
-                [.. processes.Select(static process => process with { Incidents = null, Repaired = null })],
+                [.. processes.Select(static process => process with { Incidents = null, Repaired = null, Notices = null })],
                 ShardWarnings.Of(machine), Encodings: machine.DescribeEncodings(), LastChallenge: proofs.Last);
             return (body, margin);
         });

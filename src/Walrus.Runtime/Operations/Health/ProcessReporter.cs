@@ -43,12 +43,15 @@ internal sealed record RecoveryReport(Func<RecoveryBody?> Describe);
 /// <summary>Warnings about risky options of this process. They are visible to anyone who can read the status.</summary>
 internal sealed record ProcessWarnings(string[] Texts);
 
+/// <summary>Reports which messages about incidents are due or were sent. Only a process with <c>--notify-url</c> has this.</summary>
+internal sealed record NoticeReport(Func<NoticeBookBody> Describe);
+
 /// <summary>Describes this process.</summary>
 internal sealed class ProcessReporter(
     ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock, SpaceMeter meter,
     ProofBook proofs, IncidentLog incidents,
     JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null, LossReport? losses = null,
-    RecoveryReport? recovery = null, ProcessWarnings? warnings = null)
+    RecoveryReport? recovery = null, ProcessWarnings? warnings = null, NoticeReport? notices = null)
 {
     // Every survey fetches the incidents of all processes, so each sends only its newest.
     private const int MaxSentIncidents = 50;
@@ -74,7 +77,8 @@ internal sealed class ProcessReporter(
                 new FundsBody(account.Key, account.Value, machine.FindAccount(account.Value)?.Balance ?? 0))],
             problems, running, entries, listed, devices, unreadable, space, copies, warnings?.Texts, identity.Resource,
             [.. incidents.List().Take(MaxSentIncidents)],
-            [.. from failure in proofs.List(machine) where failure.Proof.IsRepaired select failure.Node]));
+            [.. from failure in proofs.List(machine) where failure.Proof.IsRepaired select failure.Node],
+            notices?.Describe()));
     }
 
     private JobBody Describe(JobStatus job)

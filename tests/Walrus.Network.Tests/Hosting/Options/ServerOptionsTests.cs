@@ -96,11 +96,19 @@ public sealed class ServerOptionsTests
     [InlineData("JwtVerifyUpload", "--jwt-verify-upload")]
     [InlineData("Blocklist", "--blocklist")]
     [InlineData("Dev", "--dev")]
+    [InlineData("NotifyUrl", "--notify-url")]
     public void An_empty_value_for_a_security_option_is_rejected(string key, string option)
     {
         Assert.StartsWith($"{option}: the value is empty", Refuse($"--Walrus:{key}="), StringComparison.Ordinal);
         Assert.Null(Read("--Walrus:MaxBodySize=").MaxBodySize);
     }
+
+    [Theory]
+    [InlineData("hooks.example/swordfish")]
+    [InlineData("ftp://hooks.example/swordfish")]
+    [InlineData("https://swordfish@hooks.example/")]
+    public void An_invalid_URL_for_messages_is_rejected_without_being_shown(string url) =>
+        Assert.Equal("--notify-url: expected an http or https URL without a user name.", Refuse($"--Walrus:NotifyUrl={url}"));
 
     private static string Refuse(params string[] settings) => Assert.Throws<OptionException>(() => Read(settings)).Message;
 

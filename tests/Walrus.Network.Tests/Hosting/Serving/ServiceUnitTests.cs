@@ -48,6 +48,7 @@ public sealed class ServiceUnitTests : IDisposable
 
     [Theory]
     [InlineData("dashboard-token", "hunter2hunter2hunter2", "Walrus__DashboardToken")]
+    [InlineData("notify-url", "https://hooks.example/swordfish", "Walrus__NotifyUrl")]
     [InlineData("take-over", "true", "Walrus__TakeOver")]
     public void A_secret_or_a_flag_for_one_start_stays_out_of_the_unit(string name, string value, string variable)
     {

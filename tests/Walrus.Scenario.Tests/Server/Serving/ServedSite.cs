@@ -64,7 +64,8 @@ internal sealed class ServedSite : IAsyncDisposable
     public async Task RestartAsync(string? selfSigned = null, Dictionary<string, string>? variables = null, params string[] forget)
     {
         await StopAsync();
-        ServeRequest request = new([.. Disks.All.Select(static disk => disk.Folder)], Options) { SelfSigned = selfSigned, Forget = forget };
+        string[] folders = [.. Disks.All.Select(static disk => disk.Folder).Distinct()];
+        ServeRequest request = new(folders, Options) { SelfSigned = selfSigned, Forget = forget };
         _server = await HostedServer.ServeAsync(request, Disks, variables, Replace, IsDevelopment);
     }
 

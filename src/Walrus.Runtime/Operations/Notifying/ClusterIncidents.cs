@@ -1,0 +1,62 @@
+using Walrus.Client.Health;
+using Walrus.Client.Json;
+using Walrus.Grains.History;
+
+namespace Walrus.Grains.Notifying;
+
+/// <summary>The incidents that the responding processes report at one moment. None of them has its reason.</summary>
+internal sealed class ClusterIncidents
+{
+    private readonly bool _isCluster;
+    private readonly ILookup<string, IncidentBody> _reported;
+
+    public ClusterIncidents(IReadOnlyList<ProcessStatusBody> processes, bool isCluster)
+    {
+        _isCluster = isCluster;
+        IncidentBody[] reported =
+        [
+            .. from process in processes
+               from incident in process.Incidents ?? []
+               select incident with { Processes = [process.Name], Reason = null },
+        ];
+        _reported = reported.ToLookup(KeyOf);
+        Restarts = Array.FindAll(reported, IsRestart);
+        Causes =
+        [
+            .. from incident in IncidentTimeline.Of(processes).WithoutReasons().Reverse()
+               where IsWorthTelling(incident)
+               select incident with { Processes = incident.Processes ?? [processes[0].Name] },
+        ];
+    }
+
+    /// <summary>The incidents that do not follow from another.</summary>
+    public IncidentBody[] Causes { get; }
+
+    private IncidentBody[] Restarts { get; }
+
+    /// <summary>
+    /// Returns what the incidents of one problem and one subject have in common. Each process of a cluster numbers its own disks. A single
+    /// server's name is left out, because a new container has a new one.
+    /// </summary>
+    public string KeyOf(IncidentBody incident) => incident.Nodes is null
+        ? $"{incident.Problem}/{incident.Subject}"
+        : $"disk/{incident.Subject}/{(_isCluster ? incident.Processes?[0] : null)}";
+
+    /// <summary>Returns whether any process still has the incident, even if only as the consequence of another.</summary>
+    public bool IsOngoing(NoticeBody notice) => _reported[notice.Key].Any(static incident => incident.IsOngoing());
+
+    /// <summary>Returns the incident as it has ended, or null if no process that responds has seen its end.</summary>
+    public IncidentBody? FindEnd(NoticeBody notice) =>
+        _reported[notice.Key].Where(incident => incident.EndMs >= notice.First.StartMs).MaxBy(static incident => incident.EndMs);
+
+    /// <summary>Returns whether an incident may have ended only because its process was restarted.</summary>
+    public bool HasEndedAtRestart(IncidentBody ended) => Restarts.Any(restart =>
+        restart.Processes![0] == ended.Processes![0] && restart.StartMs <= ended.EndMs && ended.EndMs <= restart.EndMs);
+
+    private static bool IsRestart(IncidentBody incident) =>
+        incident.Problem == Problems.ServerStopped.Name || incident.Problem == Problems.ServerCrashed.Name;
+
+    // An operator stops a server on purpose, and a receiver that is back needs no message about its own outage.
+    private static bool IsWorthTelling(IncidentBody incident) =>
+        incident.Problem != Problems.ServerStopped.Name && incident.Problem != Problems.NotifyFailing.Name;
+}

@@ -1,0 +1,26 @@
+using System.Text.Json;
+using Walrus.Client.Json;
+using Walrus.Grains.Health;
+using Walrus.Grains.Time;
+
+namespace Walrus.Grains.Notifying;
+
+/// <summary>Posts messages to <c>--notify-url</c>. Thread-safe.</summary>
+internal sealed class MessageSender(NotifySettings settings, NoticeTimes times, ProcessIdentity identity, NetworkClock clock) : IDisposable
+{
+    private readonly WebhookPoster _poster = new(times.RequestTimeout, clock.Underlying);
+
+    public Task<Attempt> SendAsync(NoticeBody[] notices, CancellationToken cancellationToken) =>
+        PostAsync(MessageWriter.Write(notices, settings.Link), cancellationToken);
+
+    public Task<Attempt> SendTestAsync(CancellationToken cancellationToken) =>
+        PostAsync(MessageWriter.WriteTest(identity.Name, settings.Link), cancellationToken);
+
+    public void Dispose() => _poster.Dispose();
+
+    private Task<Attempt> PostAsync(MessageBody message, CancellationToken cancellationToken)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(message, ApiJson.Writing.GetTypeInfo(typeof(MessageBody)));
+        return _poster.PostAsync(settings.Url, authorization: null, json, cancellationToken);
+    }
+}

@@ -1,0 +1,134 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Walrus.Client.Health;
+using Walrus.Client.Json;
+using Walrus.Client.Text;
+using Walrus.Grains.Health;
+using Walrus.Grains.Jobs;
+using Walrus.Grains.Time;
+
+namespace Walrus.Grains.Notifying;
+
+/// <summary>
+/// Tells the receiver of <c>--notify-url</c> when an incident of the cluster begins or ends. It needs no database. Every process with
+/// the URL asks the others for their incidents and their books. The oldest gateway that responds sends, and the others copy its book, so
+/// that they can take over. See docs/decisions/0074-the-oldest-gateway-sends-messages.md.
+/// </summary>
+internal sealed partial class Notifier(
+    NotifySettings settings, NoticeTimes times, NoticeBook book, NoticeFile file, MessageSender sender, NetworkSurvey survey,
+    ProcessIdentity identity, NetworkClock clock, IHostApplicationLifetime lifetime, ILogger<Notifier> logger) : IJob
+{
+    private const int MaxDoublings = 4;
+
+    // Slack takes one message a second.
+    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1), MaxRetryAfter = TimeSpan.FromMinutes(15);
+
+    private readonly long _created = clock.Underlying.GetTimestamp();
+    private readonly long _startedMs = clock.Underlying.GetUtcNow().ToUnixTimeMilliseconds();
+    private NoticeRules? _rules;
+    private TimeSpan _sendsAt;
+    private string? _failure;
+    private int _failures, _dropped;
+    private bool _isLoaded, _isNew;
+
+    public JobOptions Options { get; } = new("notify") { Problem = Problems.NotifyFailing, MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => times.Period;
+
+    public string? Progress => book.CountUnsent() is > 0 and var unsent ? $"{HumanText.Count(unsent, "message")} to send" : null;
+
+    private TimeSpan Now => clock.Underlying.GetElapsedTime(_created);
+
+    public static void Register(IServiceCollection services, Func<IServiceProvider, NotifySettings> settings)
+    {
+        services.AddSingleton(settings).AddSingleton(new NoticeTimes());
+        services.AddSingleton<NoticeBook>().AddSingleton<NoticeFile>().AddSingleton<MessageSender>().AddJob<Notifier>();
+        services.AddSingleton(static provider => new NoticeReport(() => provider.GetRequiredService<Notifier>().Describe()));
+    }
+
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
+    {
+        Load();
+        ProcessStatusBody[] processes = await survey.ListReportsAsync();
+        book.Merge(processes.SelectMany(static process => process.Notices?.Notices ?? []));
+        if (!IsSender(processes))
+            (_rules, _failure, _failures) = (null, null, 0);
+        else if (!lifetime.ApplicationStopping.IsCancellationRequested)
+            Look(new ClusterIncidents(processes, settings.IsCluster));
+        _isNew = false;
+        await file.SaveAsync(Describe());
+
+        bool hasSent = _rules is not null && await SendIfDueAsync(cancellationToken);
+        return hasSent && book.CountUnsent() > 0 ? StepResult.DueIn(Pace, clock.Underlying) : StepResult.FailedIf(_failure);
+    }
+
+    private NoticeBookBody Describe() => new(identity.Name, _startedMs, book.Notices);
+
+    private void Load()
+    {
+        if (_isLoaded)
+            return;
+        NoticeBody[]? saved = file.Load();
+        book.Merge(saved ?? []);
+        (_isLoaded, _isNew) = (true, saved is null);
+    }
+
+    /// <summary>Prefers a gateway, which can link to the incidents. The oldest is chosen, so that a new one displaces nobody.</summary>
+    private bool IsSender(ProcessStatusBody[] processes)
+    {
+        IEnumerable<NoticeBookBody> candidates = processes.Where(static process => process.Notices is not null)
+            .OrderByDescending(static process => process.Roles.Contains("gateway"))
+            .ThenBy(static process => process.Notices!.StartedMs)
+            .ThenBy(static process => process.Notices!.Process, StringComparer.Ordinal)
+            .Select(static process => process.Notices!);
+        NoticeBookBody chosen = candidates.First();
+        return chosen.Process == identity.Name && chosen.StartedMs == _startedMs;
+    }
+
+    private void Look(ClusterIncidents incidents)
+    {
+        // The previous sender may only have been slow to respond, so a new one does not send at once.
+        if (_rules is null)
+            (_rules, _sendsAt) = (new NoticeRules(book, times), Now + times.Settle);
+        if (_isNew)
+            _rules.SkipHistory(incidents, clock.GetUnixMilliseconds());
+        _rules.Look(incidents, Now, clock.GetUnixMilliseconds());
+        if (book.Dropped > _dropped)
+            LogDropped(logger, book.Dropped - _dropped, NoticeBook.MaxClosed);
+        _dropped = book.Dropped;
+    }
+
+    private async Task<bool> SendIfDueAsync(CancellationToken cancellationToken)
+    {
+        NoticeBody[] next = book.ListNext();
+        if (next is [])
+            (_failure, _failures) = (null, 0);
+        if (next is [] || Now < _sendsAt)
+            return false;
+
+        Attempt attempt = await sender.SendAsync(next, cancellationToken);
+        if (!attempt.IsAccepted)
+        {
+            _failure = $"The receiver of --notify-url does not accept messages. {attempt.Cause} They are kept, and sent later.";
+            _sendsAt = Now + FindPause(attempt);
+            _failures++;
+            return false;
+        }
+
+        (_failure, _failures) = (null, 0);
+        book.NoteSent(next);
+        await file.SaveAsync(Describe());
+        return true;
+    }
+
+    private TimeSpan FindPause(Attempt attempt)
+    {
+        TimeSpan backoff = times.Period * (1 << Math.Min(_failures, MaxDoublings));
+        TimeSpan asked = attempt.RetryAfter > MaxRetryAfter ? MaxRetryAfter : attempt.RetryAfter ?? TimeSpan.Zero;
+        return asked > backoff ? asked : backoff;
+    }
+
+    [LoggerMessage(1, LogLevel.Warning, "{Count} unsent messages were dropped. Only those of the last {Kept} ended incidents are kept.")]
+    private static partial void LogDropped(ILogger logger, int count, int kept);
+}

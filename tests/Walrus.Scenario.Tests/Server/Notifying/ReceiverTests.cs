@@ -1,0 +1,141 @@
+using System.Net;
+using Walrus.Client.Json;
+using Walrus.Server.Tests.Disks;
+using Walrus.Support.Servers;
+using Walrus.Testing;
+
+namespace Walrus.Server.Tests.Notifying;
+
+/// <summary>Tests a server whose receiver of messages fails, and the command that tests the receiver.</summary>
+public sealed class ReceiverTests : IAsyncDisposable
+{
+    private readonly TemporaryFolder _data = new();
+    private readonly ServerPorts _ports = ServerPorts.Find();
+    private readonly WebhookTarget _receiver = new();
+    private HostedServer _server = null!;
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_server is not null)
+            await _server.DisposeAsync();
+        _receiver.Dispose();
+        _data.Dispose();
+    }
+
+    [Fact]
+    public async Task A_failing_receiver_delays_nothing_shows_in_the_status_and_gets_the_message_later()
+    {
+        using WebhookTarget elsewhere = await WebhookTarget.StartAsync();
+        await _receiver.SetModeAsync(TargetMode.Silent);
+        await StartAsync(_receiver.Url);
+
+        await _server.Gateway.SwitchNodeAsync(1, "stop");
+        await Until("the request hangs", () => _receiver.Requests == 1);
+        WalrusTestClient client = new(_server.Gateway);
+        Assert.Equal(new byte[500], await client.ReadAsync((await client.StoreAsync(new byte[500], epochs: 1)).BlobId));
+        await WaitForFailureAsync("It did not respond within 5 s.");
+        await _receiver.SetModeAsync(TargetMode.Resetting);
+        await WaitForFailureAsync("The connection failed before it responded.");
+        (_receiver.Location, _receiver.StatusOf) = (elsewhere.Url, static _ => 307);
+        await _receiver.SetModeAsync(TargetMode.Responding);
+        await WaitForFailureAsync("redirects are not followed");
+        await _receiver.SetModeAsync(TargetMode.Refusing);
+        await WaitForFailureAsync("It refused the connection.");
+        await _server.Gateway.WaitForAsync("it is a problem", static status => status.Has("notify_failing"));
+        string printed = await _server.Gateway.PrintStatusAsync();
+        Assert.Contains("It refused the connection.", printed, StringComparison.Ordinal);
+        string shown = $"{printed} {await _server.Gateway.GetTextAsync("/v1/network/status")} {string.Join(' ', _server.Log)}";
+        Assert.DoesNotContain("swordfish", shown, StringComparison.Ordinal);
+        Assert.DoesNotContain("\"notices\"", shown, StringComparison.Ordinal);
+
+        _receiver.StatusOf = static _ => 200;
+        await _receiver.SetModeAsync(TargetMode.Responding);
+        await _server.Gateway.WaitForAsync("the problem is over", static status => !status.Has("notify_failing"));
+        await _server.Services.WaitUntilAllIsSentAsync();
+        Assert.Equal(["node-1 is stopped"], _receiver.Titles());
+        Assert.Equal(0, elsewhere.Requests);
+    }
+
+    [Fact]
+    public async Task A_receiver_that_asks_for_a_pause_gets_it()
+    {
+        (_receiver.StatusOf, _receiver.RetryAfterSeconds) = (static _ => 429, 600);
+        await _receiver.SetModeAsync(TargetMode.Responding);
+        await StartAsync(_receiver.Url);
+
+        await _server.Gateway.SwitchNodeAsync(1, "stop");
+        await WaitForFailureAsync("It responded with 429.");
+        long steps = _server.Services.NotifyJob().Steps;
+        await Until("the usual pause has passed several times", () => _server.Services.NotifyJob().Steps > steps + 10);
+
+        Assert.Equal(1, _receiver.Requests);
+    }
+
+    [Fact]
+    public async Task Restarts_neither_lose_nor_repeat_a_message()
+    {
+        await StartAsync(_receiver.Url);
+        await _server.Gateway.SwitchNodeAsync(1, "stop");
+        await WaitForFailureAsync("It refused the connection.");
+        await _server.Gateway.SwitchNodeAsync(1, "start");
+        await Until("the end waits too", () => _server.Services.NotifyJob().Progress == "2 messages to send");
+        await _server.StopAsync();
+
+        await _receiver.SetModeAsync(TargetMode.Responding);
+        for (int start = 0; start < 2; start++)
+        {
+            await StartAsync(_receiver.Url);
+            await _server.Services.WaitUntilAllIsSentAsync();
+            await _server.StopAsync();
+        }
+
+        Assert.Equal(["node-1 is stopped", "Resolved: node-1 was stopped"], _receiver.Titles());
+    }
+
+    [Fact]
+    public async Task A_data_folder_that_takes_no_writes_holds_up_no_message()
+    {
+        Directory.CreateDirectory(_data.Of("notices.json.new"));
+        await _receiver.SetModeAsync(TargetMode.Responding);
+        await StartAsync(_receiver.Url);
+
+        await _server.Gateway.SwitchNodeAsync(1, "stop");
+        await _receiver.WaitForAsync(1);
+        await _server.Services.WaitUntilAllIsSentAsync();
+
+        Assert.Equal(["node-1 is stopped"], _receiver.Titles());
+        Assert.Single(_server.Log, static line => line.Contains("notices.json cannot be written", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_command_sends_a_test_message_or_says_why_it_cannot()
+    {
+        await StartAsync(url: null);
+        string[] command = ["notify-test", "--url", $"{_server.Gateway.BaseAddress}"];
+        Assert.Contains("The server has no URL", (await HostedCommand.RunAsync(command)).Error, StringComparison.Ordinal);
+        await _server.StopAsync();
+        await StartAsync(_receiver.Url);
+
+        CommandRun refused = await HostedCommand.RunAsync(command);
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("did not accept the test message. It refused the connection.", refused.Error, StringComparison.Ordinal);
+        await _receiver.SetModeAsync(TargetMode.Responding);
+        using HttpRequestMessage proxied = new(HttpMethod.Post, "/admin/v1/notify-test") { Headers = { { "Via", "1.1 proxy" } } };
+        Assert.Equal(HttpStatusCode.Unauthorized, (await _server.Gateway.SendAsync(proxied)).StatusCode);
+        Assert.Contains("has accepted", await HostedCommand.OutputAsync(command), StringComparison.Ordinal);
+
+        MessageBody message = Assert.Single(_receiver.Messages());
+        Assert.Equal(("test", $"{_server.Gateway.BaseAddress}v1/network/history"), (message.Event, message.Link));
+        Assert.Equal("application/json", _receiver.Accepted[0].Headers["Content-Type"]);
+        // A traced request would have this header, and its span would have the URL.
+        Assert.False(_receiver.Accepted[0].Headers.ContainsKey("traceparent"));
+    }
+
+    private async Task StartAsync(Uri? url) => _server = await HostedServer.StartAsync(
+        ServerProcessHandle.Arguments(_ports, _data.Path, "--nodes", "4", "--shards", "10", "--dev", "true"),
+        url is null ? null : new Dictionary<string, string> { ["Walrus__NotifyUrl"] = $"{url}" }, NotifyChecks.Hurry);
+
+    private Task<NetworkStatusBody> WaitForFailureAsync(string cause) => _server.Gateway.WaitForAsync(
+        $"the status says: {cause}",
+        status => status.ListJobs().Any(it => it.Job.Name == "notify" && $"{it.Job.Failure}".Contains(cause, StringComparison.Ordinal)));
+}
