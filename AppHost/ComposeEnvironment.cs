@@ -153,6 +153,7 @@ internal sealed partial class ComposeEnvironment(NetworkSettings network) : Reso
             ["walrusdb" or "s3db", "connectionString"] =>
                 $"Host={Database};Username=postgres;Password={Password};Database=walrus;Maximum Pool Size=10",
             ["cluster-secret", "value"] => "${CLUSTER_SECRET:?is missing from .env}",
+            ["notify-url", "value"] => "${NOTIFY_URL:?is missing from .env}",
             [string name, "connectionString"] => $"${{{name.ToUpperInvariant()}:?is missing from .env}}",
             [_, "bindings", string endpoint, "targetPort"] => $"{ports[endpoint]}",
             _ => throw new DistributedApplicationException($"{match.Value} has no value under Docker Compose."),

@@ -56,6 +56,9 @@ internal sealed record NetworkSettings : ClusterSettings
     /// <summary>Whether a published gateway accepts stores without a token.</summary>
     public bool HasOpenGateway { get; init; }
 
+    /// <summary>Whether <c>Walrus:NotifyUrl</c> is set. Its value is a secret, which only an Aspire parameter reads.</summary>
+    public bool HasNotifyUrl { get; init; }
+
     /// <summary>The number of gateways: one for each independent operator, or one for a cluster.</summary>
     public int Gateways => Topology == Topology.Operators ? Nodes : 1;
 
@@ -80,6 +83,7 @@ internal sealed record NetworkSettings : ClusterSettings
             Topology = topology,
             IsPublished = isPublished,
             HasOpenGateway = Flag(section, "OpenGateway"),
+            HasNotifyUrl = !string.IsNullOrWhiteSpace(section["NotifyUrl"]),
             Nodes = nodes,
             Shards = Number(section, "Shards", usualShards, 4, 1000),
             Epoch = EpochOf(section),

@@ -19,6 +19,7 @@ internal static class OperatorTopology
             DevelopmentCommands.AddFaults(server, index, server.GetEndpoint("http"));
         }
 
+        ServerCluster.AddNotifyUrl(builder, network, operators);
         QuietConsole.Prepare(builder, operators[0], network);
     }
 

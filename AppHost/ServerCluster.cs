@@ -22,6 +22,7 @@ internal static class ServerCluster
         IResourceBuilder<ProjectResource> gateway = AddServer(builder, network, "gateway");
         topology.AddGateway(gateway, "--gateway-port", $"{network.GatewayPort}", "--dashboard-port", $"{network.DashboardPort}");
         AddEndpoints(gateway, network);
+        AddNotifyUrl(builder, network, gateway);
         foreach ((int index, IResourceBuilder<ProjectResource> node) in nodes.Index())
             topology.AddNode(node, index, gateway.GetEndpoint("http"));
 
@@ -38,6 +39,17 @@ internal static class ServerCluster
         QuietConsole.Prepare(builder, gateway, network);
 
         IResourceWithConnectionString Connect(string name) => builder.AddConnectionString(name).Resource;
+    }
+
+    /// <summary>Passes <c>Walrus:NotifyUrl</c> on as a secret, which Aspire's dashboard hides and no published file contains.</summary>
+    public static void AddNotifyUrl(
+        IDistributedApplicationBuilder builder, NetworkSettings network, params IResourceBuilder<ProjectResource>[] gateways)
+    {
+        if (!network.HasNotifyUrl)
+            return;
+        IResourceBuilder<ParameterResource> url = builder.AddParameterFromConfiguration("notify-url", "Walrus:NotifyUrl", secret: true);
+        foreach (IResourceBuilder<ProjectResource> gateway in gateways)
+            gateway.WithEnvironment("Walrus__NotifyUrl", url);
     }
 
     // A manifest supports volumes only for containers. The SDK builds the image, so no Dockerfile is needed.

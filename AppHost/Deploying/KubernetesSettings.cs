@@ -48,6 +48,8 @@ internal sealed partial record KubernetesSettings
             throw new SettingException($"Walrus:Topology {section["Topology"]}: on Kubernetes, the ledger is in PostgreSQL.");
         if (section["Registry"] is not null && section["Image"] is not null)
             throw new SettingException("Set Walrus:Registry to build an image, or Walrus:Image to use an existing one, but not both.");
+        if (network.HasNotifyUrl)
+            throw new SettingException("Walrus:NotifyUrl: on Kubernetes, put it in a Secret, and set the chart value notify.secretName.");
 
         string root = Path.GetFullPath("..", builder.AppHostDirectory);
         string? values = Get("Values", $"a file, relative to {root}", text => File.Exists(Path.Combine(root, text)));

@@ -9,7 +9,7 @@ namespace Walrus.AppHost.Deploying;
 /// </summary>
 internal sealed class SecretPlanner(ClusterClient cluster, string? database, bool hasData)
 {
-    public const string ClusterKey = "cluster-secret", DatabaseKey = "database-connection";
+    public const string ClusterKey = "cluster-secret", DatabaseKey = "database-connection", NotifyKey = "notify-url";
 
     /// <summary>Returns the Secrets that the workloads need and the cluster lacks.</summary>
     public async Task<List<V1Secret>> PlanAsync(V1StatefulSet[] workloads)
@@ -56,6 +56,8 @@ internal sealed class SecretPlanner(ClusterClient cluster, string? database, boo
 
         if (keys.Contains(DatabaseKey) && database is null)
             throw new DistributedApplicationException("An external database needs ConnectionStrings:walrusdb at the first deployment.");
+        if (keys.Contains(NotifyKey))
+            throw new DistributedApplicationException($"The Secret '{name}' does not exist. Create it with the key '{NotifyKey}'.");
         return new V1Secret
         {
             ApiVersion = V1Secret.KubeApiVersion,

@@ -84,6 +84,23 @@ public static partial class WalrusBuilderExtensions
         return builder;
     }
 
+    /// <summary>Posts a message to a URL, such as a Slack webhook, when an incident begins and when it ends.</summary>
+    /// <param name="builder">The network.</param>
+    /// <param name="url">A secret parameter with the URL.</param>
+    /// <exception cref="ArgumentException">The parameter is not secret.</exception>
+    /// <example><code>
+    /// builder.AddWalrus("storage").WithNotifyUrl(builder.AddParameter("notify-url", secret: true));
+    /// </code></example>
+    public static IResourceBuilder<WalrusResource> WithNotifyUrl(
+        this IResourceBuilder<WalrusResource> builder, IResourceBuilder<ParameterResource> url)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(url);
+        return url.Resource.Secret
+            ? builder.WithEnvironment("Walrus__NotifyUrl", url)
+            : throw new ArgumentException($"Anyone with the URL can post to it. Add secret: true to '{url.Resource.Name}'.", nameof(url));
+    }
+
     /// <summary>
     /// Makes a deployment ask for the connection strings of an existing network and its buckets instead of running a container.
     /// </summary>

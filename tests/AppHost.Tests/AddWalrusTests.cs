@@ -175,6 +175,18 @@ public sealed class AddWalrusTests : PublishingTest
     }
 
     [Fact]
+    public async Task The_URL_for_messages_must_be_a_secret_parameter()
+    {
+        JsonNode variables = (await PublishAsync(storage =>
+        {
+            Assert.Throws<ArgumentException>("url", () => storage.WithNotifyUrl(storage.ApplicationBuilder.AddParameter("open")));
+            storage.WithNotifyUrl(storage.ApplicationBuilder.AddParameter("chat", secret: true));
+        }))["storage"]!["env"]!;
+
+        Assert.Equal("{chat.value}", (string?)variables["Walrus__NotifyUrl"]);
+    }
+
+    [Fact]
     public async Task The_network_and_its_buckets_can_be_published_as_connection_strings()
     {
         JsonNode resources = await PublishAsync(storage =>

@@ -52,6 +52,18 @@ public sealed class ComposeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_URL_for_messages_stays_out_of_the_published_file()
+    {
+        await File.WriteAllTextAsync(In(".env"), "NOTIFY_URL=http://127.0.0.1:1/swordfish\n");
+
+        JsonNode compose = await PublishAsync("--Walrus:NotifyUrl=http://127.0.0.1:1/swordfish");
+
+        string variable = $"{compose["services"]!["gateway"]!["environment"]!["Walrus__NotifyUrl"]}";
+        Assert.StartsWith("${NOTIFY_URL:", variable, StringComparison.Ordinal);
+        Assert.DoesNotContain("swordfish", compose.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Republishing_an_old_folder_keeps_its_variables_and_gives_each_service_only_its_own_keys()
     {
         await File.WriteAllTextAsync(In(".env"), "POSTGRES_PASSWORD=ours\nTABLES=ours\nBLOBS=ours");

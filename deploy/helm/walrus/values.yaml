@@ -69,6 +69,10 @@ dashboard:
   # A Secret with the key dashboard-token. Empty: each pod logs a login link, unless the settings ask for OpenID Connect.
   tokenSecretName: ""
 
+notify:
+  # A Secret with the key notify-url. The gateways then post a message to that URL when an incident begins or ends.
+  secretName: ""
+
 s3:
   serviceType: ClusterIP
   # For its Service, such as those that make a load balancer internal.

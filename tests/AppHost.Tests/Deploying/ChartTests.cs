@@ -38,6 +38,20 @@ public sealed class ChartTests
             () => RenderAsync("walrus-gateway", "s3.keys.app.secretName=app,s3.keys.app.bucket=photos"));
     }
 
+    [Fact]
+    public async Task The_URL_for_messages_comes_from_a_Secret_and_reaches_only_the_gateways()
+    {
+        V1StatefulSet[] sets = await Chart.RenderAsync<V1StatefulSet>("notify.secretName=chat");
+
+        V1StatefulSet gateways = Assert.Single(sets, static set => FindUrl(set) is not null);
+        V1SecretKeySelector secret = FindUrl(gateways)!.ValueFrom.SecretKeyRef;
+        Assert.Equal(("walrus-gateway", "chat", "notify-url"), (gateways.Name(), secret.Name, secret.Key));
+        Assert.Null(FindUrl(await RenderAsync("walrus-gateway", "")));
+
+        static V1EnvVar? FindUrl(V1StatefulSet set) =>
+            set.Spec.Template.Spec.Containers[0].Env.SingleOrDefault(static variable => variable.Name == "Walrus__NotifyUrl");
+    }
+
     [Theory]
     [InlineData("walrus-node", "Walrus__Bind", "::")]
     [InlineData("walrus-node", "Walrus__PublicUrl", "https://$(Walrus__NodeName).example")]

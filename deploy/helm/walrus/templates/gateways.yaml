@@ -165,6 +165,11 @@ spec:
   valueFrom:
     secretKeyRef: {name: {{ quote . }}, key: token-secret}
 {{- end }}
+{{- with (.Values.notify).secretName }}
+- name: Walrus__NotifyUrl
+  valueFrom:
+    secretKeyRef: {name: {{ quote . }}, key: notify-url}
+{{- end }}
 {{- if (.Values.dashboard).enabled }}
 - name: Walrus__DashboardPort
   value: "31416"
