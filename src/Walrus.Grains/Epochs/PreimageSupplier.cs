@@ -4,12 +4,10 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Releases;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Grains.Epochs;
@@ -20,8 +18,8 @@ namespace Walrus.Grains.Epochs;
 /// quorum of nonces, so no node can learn the questions early.
 /// </summary>
 internal sealed partial class PreimageSupplier(
-    LedgerReplica replica, ProcessAccount process, IGrainFactory grains, ClusterRelease release, AccountSubmitters submitters,
-    ChallengePace pace, NetworkClock clock, ILogger<PreimageSupplier> logger) : IWakingJob, IHostedService
+    LedgerReplica replica, ProcessAccount process, IGrainFactory grains, AccountSubmitters submitters, ChallengePace pace,
+    NetworkClock clock, ILogger<PreimageSupplier> logger) : IWakingJob, IHostedService
 {
     private static readonly TimeSpan GrainTimeout = TimeSpan.FromSeconds(1);
 
@@ -88,9 +86,6 @@ internal sealed partial class PreimageSupplier(
 
     private async Task<bool> TrySendToGrainAsync(PendingRound round, Bytes32 preimage, CancellationToken cancellationToken)
     {
-        // The grain may be active in a process of release 1.2, which does not accept preimages.
-        if (!release.IsAtLeast(new Release(1, 3)))
-            return false;
         try
         {
             IChallengeRounds grain = grains.GetGrain<IChallengeRounds>(round.Epoch.Value);
