@@ -46,10 +46,10 @@ public sealed class ServeTests : IAsyncLifetime
         await _server.RunAsync($"cp {Data}/tls/authority.pem {_client.Folder}");
         await _client.RunAsync($"{curl} -X PUT -d '{Content}' https://server:{S3Port}/photos/picture");
         await WalrusAsync("backup backup.zip --hold 7d");
-        await Until("the disks have the keys", async () => (await WalrusAsync("status || true")).Contains("can be rebuilt from the disks"));
+        await Until("the disks have the keys", async () => (await PrintStatusAsync()).Contains("can be rebuilt from the disks"));
         await first.StopAsync();
         Assert.Equal([0], first.Exits);
-        Assert.Contains("The server is not running", await WalrusAsync("status 2>&1 || true"), StringComparison.Ordinal);
+        Assert.Contains("The server is not running", await WalrusAsync("status 2>&1; [ $? = 1 ]"), StringComparison.Ordinal);
 
         // The disks move to other paths, in another order, and one of them is lost.
         await _server.RunAsync($$"""
@@ -62,7 +62,7 @@ public sealed class ServeTests : IAsyncLifetime
         HostService second = await ServeAsync(["--hide-link"]);
 
         Assert.Equal(Content, await _client.RunAsync($"{curl} --retry 60 --retry-delay 1 https://server:{S3Port}/photos/picture"));
-        Assert.Contains("/mnt/new4", await WalrusAsync("status || true"), StringComparison.Ordinal);
+        Assert.Contains("/mnt/new4", await PrintStatusAsync(), StringComparison.Ordinal);
         string[] secrets = (await _server.RunAsync($"cut -d# -f2 {Data}/dashboard-link; sed -n s/^AWS_SECRET_ACCESS_KEY=//p {Data}/s3.env"))
             .Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal([false, false], secrets.Select(second.HasPrinted));
@@ -96,7 +96,7 @@ public sealed class ServeTests : IAsyncLifetime
         Assert.StartsWith($"http://{_server.Address}:{DashboardPort}/sign-in#", link, StringComparison.Ordinal);
         string signIn = $"curl -fsS -c cookies -d token={link.Split('#')[1]} http://server:{DashboardPort}/sign-in";
         Assert.Contains("walrus_", await _client.RunAsync($"{signIn}; curl -fsS -b cookies http://server:{DashboardPort}/metrics"));
-        Assert.DoesNotContain("without a token", await WalrusAsync("status || true"), StringComparison.Ordinal);
+        Assert.DoesNotContain("without a token", await PrintStatusAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -107,7 +107,7 @@ public sealed class ServeTests : IAsyncLifetime
         await server.WaitForLineAsync(static line => line == "ready");
 
         Assert.True(server.HasPrinted(Warning));
-        string status = await WalrusAsync($"status --url http://127.0.0.1:{GatewayPort} || true");
+        string status = await PrintStatusAsync($"--url http://127.0.0.1:{GatewayPort}");
         Assert.Contains($"Warning: {Warning}", status, StringComparison.Ordinal);
     }
 
@@ -157,6 +157,9 @@ public sealed class ServeTests : IAsyncLifetime
     }
 
     private Task<string> WalrusAsync(string arguments) => _server.RunAsync($"dotnet {Command} {arguments}");
+
+    /// <summary>Prints the status. The exit code 3 means that the server is degraded, and any other failure fails the test.</summary>
+    private Task<string> PrintStatusAsync(string options = "") => WalrusAsync($"status {options} || [ $? = 3 ]");
 
     /// <summary>Creates a bucket and a key for it. Returns the start of a curl command that signs with that key.</summary>
     private async Task<string> CreateApplicationAsync(string trust)

@@ -114,12 +114,21 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         int features = release switch { Release10 => 8, Release12 => 4, _ => 1 };
         await _network.UntilAsync("the features are on", async () =>
         {
-            await Operators[0].RunAsync($"{Adopt} || true");
-            await Task.WhenAll(Operators.Skip(1).Take(2).Select(static each => each.RunAsync($"{Adopt} || true")));
+            await AdoptAsync(Operators[0]);
+            await Task.WhenAll(Operators.Skip(1).Take(2).Select(AdoptAsync));
             await UntilNextEpochAsync();
             return (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == features;
         });
         await UntilFeesAsync();
+    }
+
+    /// <summary>The command may fail only if the epoch ends meanwhile, which closes the proposals.</summary>
+    private static async Task AdoptAsync(OperatorHost host)
+    {
+        const string Failed = "The command failed.";
+        var epoch = (await host.Ledger.GetInfoAsync()).Epoch;
+        string printed = await host.RunAsync($"{Adopt} 2>&1 || echo {Failed}");
+        Assert.True(!printed.Contains(Failed, StringComparison.Ordinal) || (await host.Ledger.GetInfoAsync()).Epoch != epoch, printed);
     }
 
     private async Task UntilNextEpochAsync()
