@@ -58,6 +58,7 @@ internal static class S3Services
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<CalendarMonitor>());
         services.AddSingleton<BlobExpiryOutlook>().AddSingleton<RescueRenewals>().AddSingleton<DiskRelief>().AddSingleton<RestoreCheck>();
         services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BlobExpiryOutlook>());
+        services.AddSingleton<BucketTasks>().AddSingleton<SharedTasks>();
         services.AddSingleton<BlobRenewals>().AddJob<RenewalDriver>().AddJob<MaintenanceDriver>();
         if (setup.Settings.InlinesLoneFiles)
             services.AddJob<PackingDriver>();

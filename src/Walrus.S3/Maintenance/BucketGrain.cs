@@ -5,7 +5,6 @@ using Walrus.Grains.Placement;
 using Walrus.Grains.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Maintenance.Snapshots;
 
@@ -31,16 +30,9 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 [PreferLocalPlacement]
 [WalrusGrain("bucket")]
 internal sealed class BucketGrain(
-    FilePacker packer, ObjectMaintenance objects, VersionLocker locks, Reconciler reconciler, CatalogSnapshots snapshots,
-    CatalogFence fence, ErasedSnapshots erased, BackupHolds holds, DiskRelief relief, S3Health health, S3Metrics metrics,
-    LedgerReplica replica, NetworkClock clock, SharingCheck sharing, BucketConverter converter, BlobMerger merger, BlobDeleter deleter,
-    Traffic traffic, BlobRewriter rewriter, StoreBudget budget, UnneededBlobs unneeded, IHostApplicationLifetime lifetime)
-    : Grain, IBucketGrain
+    BucketTasks bucketTasks, SharedTasks sharedTasks, CatalogFence fence, S3Health health, S3Metrics metrics, LedgerReplica replica,
+    NetworkClock clock, Traffic traffic, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
-    // Retries are delayed because an upload that fails to reach a quorum still pays for its registration. The delay doubles up to three
-    // times.
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
-
     private readonly Dictionary<string, (int Count, DateTimeOffset RetryAt, string? Cause)> _failures = [];
     private readonly MovePacer _pacer = new(traffic, clock);
 
@@ -50,31 +42,13 @@ internal sealed class BucketGrain(
     {
         this.MoveIfCutOff(replica);
         fence.MoveIfOutdated(this);
-        long bucket = Bucket;
         CancellationToken stopping = lifetime.ApplicationStopping;
+        IEnumerable<MaintenanceTask> tasks =
+            Bucket == BlobTable.NoBucket ? sharedTasks.List(_pacer, stopping) : bucketTasks.List(Bucket, _pacer, stopping);
         int done = 0;
-        if (bucket == BlobTable.NoBucket)
-        {
-            done += await RunAsync("hold", () => holds.EndDueAsync(stopping), TimeSpan.Zero);
-            done += await RunAsync("relieve", () => relief.RelieveAsync(stopping), RetryPause);
-            done += await RunAsync("share", () => _pacer.RunAsync(() => sharing.StepAsync(stopping)), TimeSpan.Zero);
-            done += await RunAsync("rewrite", () => _pacer.RunAsync(() => rewriter.RewriteIfShortAsync(stopping)), RetryPause);
-            int packed = await RunAsync("pack", () => packer.PackBeforeSnapshotAsync(stopping), RetryPause);
-            done += packed;
-            if (packed == 0 || !budget.HasManyWaitingFiles)
-                done += await RunAsync("snapshot", async () => await TakeSnapshotIfDueAsync(stopping) ? 1 : 0, RetryPause);
-            done += await RunAsync("check", () => erased.CheckIfDueAsync(stopping), RetryPause);
-            return done + await RunAsync("sweep", () => reconciler.SweepAsync(stopping), TimeSpan.Zero) > 0;
-        }
-
-        done += await RunAsync("lock", () => locks.SecureDueAsync(bucket, stopping), RetryPause);
-        done += await RunAsync("walk", () => objects.WalkAsync(bucket, stopping), RetryPause);
-        done += await RunAsync("pack", () => packer.PackAsync(bucket, stopping), RetryPause);
-        done += await RunAsync("purge", () => rewriter.PurgeAsync(bucket, stopping), RetryPause);
-        done += await RunAsync("rewrite", () => rewriter.RewriteAsync(bucket, stopping), RetryPause);
-        done += await RunAsync("convert", () => _pacer.RunAsync(() => converter.ConvertAsync(bucket, stopping)), RetryPause);
-        done += await RunAsync("merge", () => _pacer.RunAsync(() => merger.MergeAsync(bucket, stopping)), RetryPause);
-        return done + await RunAsync("delete", () => deleter.DeleteAsync(bucket, stopping), TimeSpan.Zero) > 0;
+        foreach (MaintenanceTask task in tasks)
+            done += await RunAsync(task);
+        return done > 0;
     }
 
     /// <summary>Clears the reported failures, because the next activation may be in another process, which reports its own.</summary>
@@ -83,16 +57,14 @@ internal sealed class BucketGrain(
         foreach (string task in _failures.Keys)
             health.RecordTask(task, Bucket, failure: null);
         if (Bucket == BlobTable.NoBucket)
-            relief.HandOver();
+            sharedTasks.HandOver();
         return Task.CompletedTask;
     }
 
-    private async Task<bool> TakeSnapshotIfDueAsync(CancellationToken stopping) =>
-        await snapshots.TakeIfDueAsync(stopping) || (await unneeded.AwaitSnapshotAsync() && await snapshots.TakeIfChangedAsync(stopping));
-
     /// <summary>Runs a task and catches its failure, so that it does not block the other tasks.</summary>
-    private async Task<int> RunAsync(string task, Func<Task<int>> run, TimeSpan retryPause)
+    private async Task<int> RunAsync(MaintenanceTask work)
     {
+        string task = work.Name;
         (int failures, DateTimeOffset retryAt, string? cause) = _failures.GetValueOrDefault(task);
         if (clock.GetUtcNow() < retryAt)
         {
@@ -105,7 +77,7 @@ internal sealed class BucketGrain(
             int items = await Task.Run(async () =>
             {
                 await fence.RequireCurrentAsync(lifetime.ApplicationStopping);
-                return await run();
+                return await work.RunAsync();
             });
             metrics.CountTask(task, "done", items);
             health.RecordTask(task, Bucket, failure: null);
@@ -120,7 +92,7 @@ internal sealed class BucketGrain(
             // A node that fails during a move has its own alarm, and may be back long before the retry. A lock must not wait unnoticed.
             cause = failures == 0 && task != "lock" && ex is S3Exception { LacksNodes: true } ? null : ex.Message;
             health.RecordTask(task, Bucket, cause);
-            _failures[task] = (failures + 1, clock.GetUtcNow() + retryPause * (1 << Math.Min(failures, 3)), cause);
+            _failures[task] = (failures + 1, clock.GetUtcNow() + work.RetryPause * (1 << Math.Min(failures, 3)), cause);
             return 0;
         }
     }
