@@ -42,6 +42,32 @@ list_suites() {
   echo "These runs took $(((total + 59) / 60)) minutes. Missing on $(this_commit): ${missing:-none}."
 }
 
+# list_touched_suites COMMIT: the suites that the changes since that commit touch, whether they are committed or not.
+list_touched_suites() {
+  local file touched
+  git rev-parse --quiet --verify "$1^{commit}" >/dev/null || fail "Unknown commit '$1'."
+  touched=$(
+    { git diff --name-only --no-renames "$1" --; git ls-files --others --exclude-standard; } | while read -r file; do
+      suites_of "$file"
+    done
+  )
+  touched=$(all_suites | { grep -xF "$touched" || true; } | xargs)
+  echo "The changes since $1 touch: ${touched:-no suite}."
+}
+
+# suites_of FILE: the suites that list it in tests/suites.txt, and those whose tests it has.
+suites_of() {
+  local row pattern
+  [[ $1 != *.md ]] || return 0
+  while read -ra row; do
+    for pattern in "${row[@]:1}"; do
+      # shellcheck disable=SC2053 # The right side is a pattern.
+      [[ $1 != $pattern ]] || echo "${row[0]}"
+    done
+  done < <(grep -v '^#' tests/suites.txt)
+  [[ $1 != tests/*.Tests/*.cs || ! -e $1 ]] || sed -n 's/.*\bSuite\.\([A-Za-z0-9]*\).*/\L\1/p' "$1"
+}
+
 # campaign [SUITE...]
 campaign() {
   local suite commit status suites=("$@") failed=()
