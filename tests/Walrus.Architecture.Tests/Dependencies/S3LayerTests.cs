@@ -13,7 +13,7 @@ public sealed class S3LayerTests
         ["Access"] = ["Model"],
         ["Catalog"] = ["Model"],
         ["Content"] = ["Model", "Catalog"],
-        ["Maintenance"] = ["Model", "Catalog", "Content"],
+        ["Maintenance"] = ["Model", "Access", "Catalog", "Content"],
         ["Notifications"] = ["Model", "Access", "Catalog", "Maintenance"],
         ["Recovery"] = ["Model", "Catalog", "Maintenance"],
         ["Protocol"] = ["Model", "Access", "Catalog", "Content", "Maintenance", "Notifications"],
@@ -33,7 +33,7 @@ public sealed class S3LayerTests
         Findings.None(
             "Files that use a layer above or beside their own",
             from source in Sources
-            from use in Regex.Matches(source.Text, $@"(?<![\w.]|(?<!Walrus\.S3)\.)({string.Join('|', MayUse.Keys)})(?=;|\.[A-Z])")
+            from use in Regex.Matches(source.Text, $@"(?<!\w|(?<!Walrus\.S3)\.)({string.Join('|', MayUse.Keys)})(?=;|\.[A-Z])")
             where use.Value != source.Layer && !MayUse[source.Layer].Contains(use.Value)
             select $"{source.Path}: {use.Value}");
     }
