@@ -23,66 +23,212 @@ namespace Walrus.S3;
 /// <summary>Registers the layers of S3, from the lowest to the highest. The host serves <see cref="S3Api"/>.</summary>
 internal static class S3Services
 {
+    /// <summary>Jobs start in the order of their registration, and stop in reverse.</summary>
     public static void AddS3(this IServiceCollection services, S3Setup setup)
     {
+        services.AddSingleton(setup);
+        services.AddCatalog(setup);
+        services.AddAccess();
+        services.AddBlobs();
+        services.AddContent(setup);
+        services.AddLocks();
+        services.AddMoves();
+        services.AddSnapshots();
+        services.AddCleanup();
+        services.AddAudits();
+        services.AddMonitors();
+        services.AddRenewals();
+        services.AddMaintenance(setup);
+        services.AddRecovery(setup);
+        services.AddNotifications();
+        services.AddEndpoints();
+        services.AddPipeline(setup);
+    }
+
+    private static void AddCatalog(this IServiceCollection services, S3Setup setup)
+    {
+        services.AddSingleton<UpgradeGate>();
+        services.AddSingleton<CatalogDatabase>();
+        services.AddSingleton<ProgressTable>();
+        services.AddSingleton<ChangeGate>();
+        services.AddSingleton<ISqlEngine>(_ => setup.PostgresConnection is { } connection
+            ? new PostgresEngine(connection)
+            : new SqliteEngine(setup.Folder) { RoomForLongLog = setup.Settings.InlinesLoneFiles ? 1L << 30 : null });
+    }
+
+    private static void AddAccess(this IServiceCollection services)
+    {
+        services.AddSingleton<AccessKeys>();
+        services.AddHostedService<DeclaredKeyWarnings>();
+    }
+
+    private static void AddBlobs(this IServiceCollection services)
+    {
+        services.AddSingleton<BlobAccount>();
+        services.AddSingleton<BlobNetwork>();
+        services.AddSingleton<BlobSizes>();
+        services.AddSingleton<ColumnStores>();
+        services.AddSingleton<WorkingDisks>();
+        services.AddSingleton<SpareSpace>();
+        services.AddSingleton<StoreBudget>();
+        services.AddSingleton<DiskRoom>();
+    }
+
+    private static void AddContent(this IServiceCollection services, S3Setup setup)
+    {
         services.TryAddSingleton(new SpoolSpace(setup.SpoolFolder, setup.Gateway.EncodeMemory / 8, setup.Gateway.Limits.SpoolBytes));
-        services.AddSingleton(setup).AddSingleton<S3Metrics>().AddSingleton<AccessKeys>().AddHostedService<DeclaredKeyWarnings>();
+        services.AddSingleton<ContentStore>();
+        services.AddSingleton<ContentReader>();
+        services.AddSingleton<QuiltBatcher>();
+        services.AddSingleton<Relay>();
+        services.AddSingleton<Traffic>();
+        services.AddSingleton<BlobWriter, UploadWriter>();
+    }
 
-        services.AddSingleton<UpgradeGate>().AddSingleton<CatalogDatabase>().AddSingleton<ISqlEngine>(
-            _ => setup.PostgresConnection is { } connection
-                ? new PostgresEngine(connection)
-                : new SqliteEngine(setup.Folder) { RoomForLongLog = setup.Settings.InlinesLoneFiles ? 1L << 30 : null });
+    private static void AddLocks(this IServiceCollection services)
+    {
+        services.AddSingleton<LockTerms>();
+        services.AddSingleton<PermanentBlobs>();
+        services.AddSingleton<RecordWriter>();
+        services.AddSingleton<VersionLocker>();
+        services.AddSingleton<LockedRestore>();
+    }
 
-        services.AddSingleton<BlobAccount>().AddSingleton<SpareSpace>().AddSingleton<BlobNetwork>().AddSingleton<StoreBudget>();
-        services.AddSingleton<QuiltBatcher>().AddSingleton<ContentStore>().AddSingleton<ContentReader>().AddSingleton<Relay>();
-        services.AddSingleton<LockTerms>().AddSingleton<PermanentBlobs>().AddSingleton<BlobSizes>().AddSingleton<ColumnStores>();
-        services.AddSingleton<Traffic>().AddSingleton<DiskRoom>().AddSingleton<WorkingDisks>();
-
-        services.AddSingleton<MovePause>().AddSingleton<MoveWriter>().AddSingleton<BlobWriter, UploadWriter>();
-        services.AddSingleton<ExtentMover>().AddSingleton<BucketConverter>().AddSingleton<SharingCheck>().AddSingleton<BlobMerger>();
-        services.AddSingleton<FilePacker>().AddSingleton<BlobRewriter>().AddSingleton<RoomMaker>().AddSingleton<HoldRecovery>();
+    private static void AddMoves(this IServiceCollection services)
+    {
+        services.AddSingleton<MovePause>();
+        services.AddSingleton<MoveWriter>();
+        services.AddSingleton<ExtentMover>();
+        services.AddSingleton<FilePacker>();
         services.AddSingleton<FallbackUnpacker>();
-        services.AddSingleton<SnapshotIndex>().AddSingleton<CatalogSnapshots>().AddSingleton<BlobMaintenance>().AddSingleton<Reconciler>();
-        services.AddSingleton<CatalogFence>().AddSingleton<SnapshotRetention>().AddSingleton<SnapshotRestore>();
-        services.AddSingleton<ErasedSnapshots>().AddSingleton<UnneededBlobs>().AddJob<NeedReporter>();
-        services.AddSingleton<ProgressTable>().AddSingleton<AccountEvents>().AddSingleton<BlobComparison>().AddSingleton<BackupHolds>();
-        services.AddSingleton<SnapshotReader>().AddSingleton<BlobDeleter>().AddSingleton<S3Health>();
-        services.AddTransient<Verifier>().AddTransient<ContentAudit>().AddTransient<SliverCensus>();
-        services.AddSingleton<BlobReuse>().AddSingleton<Func<SliverCensus>>(static provider => provider.GetRequiredService<SliverCensus>);
-        services.AddSingleton<ObjectMaintenance>().AddSingleton<RecordWriter>().AddSingleton<VersionLocker>().AddSingleton<LockedRestore>();
-        services.AddSingleton<S3Outlook>().AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<S3Outlook>());
-        services.AddSingleton<BucketMonitor>();
-        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BucketMonitor>());
-        services.AddSingleton<KeyMonitor>().AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<KeyMonitor>());
-        services.AddSingleton<CalendarMonitor>();
-        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<CalendarMonitor>());
-        services.AddSingleton<BlobExpiryOutlook>().AddSingleton<RescueRenewals>().AddSingleton<DiskRelief>().AddSingleton<RestoreCheck>();
-        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<BlobExpiryOutlook>());
-        services.AddSingleton<BucketTasks>().AddSingleton<SharedTasks>();
-        services.AddSingleton<BlobRenewals>().AddJob<RenewalDriver>().AddJob<MaintenanceDriver>();
+        services.AddSingleton<BlobRewriter>();
+        services.AddSingleton<BlobMerger>();
+        services.AddSingleton<BucketConverter>();
+        services.AddSingleton<SharingCheck>();
+    }
+
+    private static void AddSnapshots(this IServiceCollection services)
+    {
+        services.AddSingleton<CatalogSnapshots>();
+        services.AddSingleton<SnapshotIndex>();
+        services.AddSingleton<SnapshotReader>();
+        services.AddSingleton<SnapshotRetention>();
+        services.AddSingleton<SnapshotRestore>();
+        services.AddSingleton<ErasedSnapshots>();
+        services.AddSingleton<CatalogFence>();
+        services.AddSingleton<BackupHolds>();
+        services.AddSingleton<HoldRecovery>();
+    }
+
+    private static void AddCleanup(this IServiceCollection services)
+    {
+        services.AddSingleton<BlobDeleter>();
+        services.AddSingleton<BlobReuse>();
+        services.AddSingleton<RoomMaker>();
+        services.AddSingleton<DiskRelief>();
+        services.AddSingleton<UnneededBlobs>();
+        services.AddJob<NeedReporter>();
+    }
+
+    private static void AddAudits(this IServiceCollection services)
+    {
+        services.AddSingleton<Reconciler>();
+        services.AddSingleton<AccountEvents>();
+        services.AddSingleton<BlobComparison>();
+        services.AddSingleton<RestoreCheck>();
+        services.AddTransient<Verifier>();
+        services.AddTransient<ContentAudit>();
+        services.AddTransient<SliverCensus>();
+        services.AddSingleton<Func<SliverCensus>>(static provider => provider.GetRequiredService<SliverCensus>);
+    }
+
+    private static void AddMonitors(this IServiceCollection services)
+    {
+        services.AddSingleton<S3Metrics>();
+        services.AddSingleton<S3Health>();
+        services.AddOutlook<S3Outlook>();
+        services.AddOutlook<BucketMonitor>();
+        services.AddOutlook<KeyMonitor>();
+        services.AddOutlook<CalendarMonitor>();
+        services.AddOutlook<BlobExpiryOutlook>();
+    }
+
+    private static void AddRenewals(this IServiceCollection services)
+    {
+        services.AddSingleton<BlobRenewals>();
+        services.AddSingleton<RescueRenewals>();
+        services.AddJob<RenewalDriver>();
+    }
+
+    private static void AddMaintenance(this IServiceCollection services, S3Setup setup)
+    {
+        services.AddSingleton<BlobMaintenance>();
+        services.AddSingleton<ObjectMaintenance>();
+        services.AddSingleton<Rewinder>();
+        services.AddSingleton<BucketTasks>();
+        services.AddSingleton<SharedTasks>();
+        services.AddJob<MaintenanceDriver>();
         if (setup.Settings.InlinesLoneFiles)
             services.AddJob<PackingDriver>();
         if (setup.Settings.Buckets.Count > 0)
             services.AddJob<DeclaredBuckets>();
+    }
 
-        services.AddSingleton<ChangeGate>().AddSingleton<NameSteps>();
+    private static void AddRecovery(this IServiceCollection services, S3Setup setup)
+    {
+        services.AddSingleton<NameSteps>();
         if (new RecoveredNames(setup.Folder).Exists)
             services.AddJob<NameRecovery>();
+    }
 
-        services.AddSingleton<WebhookClient>().AddJob<WebhookDriver>();
-        services.AddJob<WebhookMonitor>().AddJob<EventFeed>();
-        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<WebhookMonitor>());
+    private static void AddNotifications(this IServiceCollection services)
+    {
+        services.AddSingleton<WebhookClient>();
+        services.AddJob<WebhookDriver>();
+        services.AddJob<WebhookMonitor>();
+        services.AddOutlook<WebhookMonitor>();
+        services.AddJob<EventFeed>();
+    }
 
-        services.AddSingleton<Authenticator>().AddSingleton<BucketEndpoints>().AddSingleton<ListEndpoints>().AddSingleton<ReadEndpoints>();
-        services.AddSingleton<PartReceiver>().AddSingleton<WriteEndpoints>().AddSingleton<MultipartEndpoints>();
-        services.AddSingleton<DeleteEndpoints>().AddSingleton<FormEndpoint>().AddSingleton<CrossOrigin>().AddSingleton<MinioProbes>();
-        services.AddSingleton<BucketSettingEndpoints>().AddSingleton<ObjectSettingEndpoints>().AddSingleton<LockEndpoints>();
-        services.AddSingleton<ManagementEndpoints>().AddSingleton<RequestBudget>().AddSingleton<RequestAccess>();
-        services.AddSingleton<MisplacedBuckets>().AddSingleton<RequestLog>();
+    private static void AddEndpoints(this IServiceCollection services)
+    {
+        services.AddSingleton<BucketEndpoints>();
+        services.AddSingleton<BucketSettingEndpoints>();
+        services.AddSingleton<ListEndpoints>();
+        services.AddSingleton<ReadEndpoints>();
+        services.AddSingleton<WriteEndpoints>();
+        services.AddSingleton<MultipartEndpoints>();
+        services.AddSingleton<PartReceiver>();
+        services.AddSingleton<FormEndpoint>();
+        services.AddSingleton<DeleteEndpoints>();
+        services.AddSingleton<ObjectSettingEndpoints>();
+        services.AddSingleton<LockEndpoints>();
+        services.AddSingleton<UndoEndpoints>();
+        services.AddSingleton<NotificationEndpoints>();
+        services.AddSingleton<KeyEndpoints>();
+        services.AddSingleton<ManagementEndpoints>();
+        services.AddSingleton<StatusEndpoint>();
+        services.AddSingleton<WebsiteEndpoint>();
+        services.AddSingleton<MinioProbes>();
+    }
+
+    private static void AddPipeline(this IServiceCollection services, S3Setup setup)
+    {
+        services.AddSingleton<S3Api>();
+        services.AddSingleton<S3Routes>();
+        services.AddSingleton<Authenticator>();
+        services.AddSingleton<RequestAccess>();
+        services.AddSingleton<RequestBudget>();
+        services.AddSingleton<MisplacedBuckets>();
+        services.AddSingleton<CrossOrigin>();
+        services.AddSingleton<RequestLog>();
         if (setup.Settings.RequestLog is not null)
             services.AddJob<RequestLog>();
-        services.AddSingleton<NotificationEndpoints>().AddSingleton<KeyEndpoints>();
-        services.AddSingleton<Rewinder>().AddSingleton<UndoEndpoints>();
-        services.AddSingleton<StatusEndpoint>().AddSingleton<WebsiteEndpoint>().AddSingleton<S3Routes>().AddSingleton<S3Api>();
+    }
+
+    private static void AddOutlook<TSource>(this IServiceCollection services) where TSource : class, IOutlookSource
+    {
+        services.TryAddSingleton<TSource>();
+        services.AddSingleton<IOutlookSource>(static provider => provider.GetRequiredService<TSource>());
     }
 }
