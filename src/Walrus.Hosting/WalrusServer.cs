@@ -214,7 +214,7 @@ public static class WalrusServer
         builder.Services.AddDiskOutlook(options, process.Parts);
         builder.Services.AddSingleton(provider => new DeletionWatch(process.Parts.Journal, provider.GetService<ISqlEngine>()));
         builder.Services.AddJob<DeletionWatch>();
-        builder.Services.AddSingleton(ProcessHistory.Locate(options));
+        builder.Services.AddSingleton(process.History);
         ReplacementMonitor.AddIfNoted(builder.Services, options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
         ListenerTls? tls = AddTls(builder.Services, options);

@@ -5,6 +5,7 @@ using Walrus.Core.Files;
 using Walrus.Core.Messages;
 using Walrus.Grains;
 using Walrus.Grains.Consensus;
+using Walrus.Grains.History;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Backups;
@@ -64,6 +65,9 @@ public sealed class ServerProcess : IAsyncDisposable
 
     /// <summary>The options, including the address and node name that are detected at startup when a cluster secret is used.</summary>
     internal ServerOptions Options => _options;
+
+    /// <summary>Where the server keeps its history, and when it was last restored. A ledger in memory has no lasting history.</summary>
+    internal HistoryFolder History { get; private set; } = new();
 
     /// <summary>The reason why S3 does not run although the roles include it.</summary>
     internal string? S3Obstacle { get; private set; }
@@ -143,6 +147,8 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private async Task OpenAsync(TimeProvider time, StartPlan start, CancellationToken cancellationToken)
     {
+        if (_options is { Data: { } data, Journal: not StorageKind.Memory })
+            History = data.History with { LastRestore = start.LastRestore };
         Genesis genesis = await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken);
         if (_follower is not null)
             await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Grains.History;
 using Walrus.S3.Catalog;
 
 namespace Walrus.Server.Tests.Recovery;
@@ -32,6 +33,23 @@ public sealed class RestoreNoticeTests : IAsyncDisposable
         await _site.RestartAsync();
         await _site.Services.Job("s3_maintenance").SettleAsync(CancellationToken.None);
         Assert.True(await IsStillFinishedAsync());
+    }
+
+    [Fact]
+    public async Task A_copy_of_the_data_folder_does_not_change_the_date_of_the_last_restore()
+    {
+        await _site.FoundAsync();
+        await _site.StopAsync();
+        _site.LoseDataFolder();
+        await _site.RecoverAsync();
+        DateTimeOffset? restored = _site.Services.GetRequiredService<HistoryFolder>().LastRestore;
+        await _site.StopAsync();
+
+        File.SetLastWriteTimeUtc(Path.Combine(_site.Data, "last-restore"), DateTime.UtcNow.AddDays(1));
+        await _site.RestartAsync();
+
+        Assert.NotNull(restored);
+        Assert.Equal(restored, _site.Services.GetRequiredService<HistoryFolder>().LastRestore);
     }
 
     [Fact]
