@@ -34,7 +34,7 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
             RequireSameHistory(copy, outside);
             StoredCopy? names = withIntactNames.Except(outside)
                 .Where(static other => other.Mark.Names is not null)
-                .MaxBy(static other => (other.Mark.Names!.Position, other.Mark.Names.Stamp, other.Mark.Names.Time));
+                .MaxBy(static other => other.Mark.Names!, CopiedNames.ByAge);
             List<StoredCopy> newer = [.. copies.Except(withIntactNames).Where(other => IsNewer(other.Mark.Names, names?.Mark.Names))];
             return new SelectedCopies(copy, names, await FindStateAsync([.. copies.Except(outside)]), outside, newer);
         }

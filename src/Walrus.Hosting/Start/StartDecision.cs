@@ -102,7 +102,7 @@ internal static class StartDecision
     /// <summary>Returns the copy from which a recovery of this ledger would take the names. Others may have missed a restore.</summary>
     private static CopyEvidence? FindLatestNames(StartEvidence evidence) => evidence.Copies
         .Where(static copy => copy is { IsAhead: false, Names: not null })
-        .MaxBy(static copy => (copy.Names!.Position, copy.Names.Stamp, copy.Names.Time));
+        .MaxBy(static copy => copy.Names!, CopiedNames.ByAge);
 
     private static IEnumerable<CopyEvidence> NewerNames(StartEvidence evidence) => evidence.Copies.Where(copy =>
         ComparesCopies(evidence) && copy is { IsAhead: false, Names.Version: { } copied } && evidence.Names?.IsBefore(copied) == true);

@@ -28,7 +28,22 @@ internal sealed record CopiedNames(NameLogEnd End, long Position, DateTimeOffset
     /// <summary>The state of the server at the end of the log. Release 1.4 did not record it.</summary>
     public CommitStamp Stamp { get; init; }
 
+    /// <summary>Orders the copies of one catalog from old to new.</summary>
+    public static IComparer<CopiedNames> ByAge { get; } = Comparer<CopiedNames>.Create(Compare);
+
     public static string FileOf(NameLogEnd end) => Prefix + Path.GetFileName(end.Log);
+
+    private static int Compare(CopiedNames left, CopiedNames right)
+    {
+        if (left.Position != right.Position)
+            return left.Position.CompareTo(right.Position);
+
+        // Release 1.5 counts no runs, and an operator may have gone back to it. Only the catalog can then tell which copy is later.
+        bool isMixed = (left.Stamp.Run == 0) != (right.Stamp.Run == 0);
+        if (isMixed && (left.Version, right.Version) is ({ } first, { } second) && first != second)
+            return first.IsBefore(second) ? -1 : 1;
+        return (left.Stamp, left.Time).CompareTo((right.Stamp, right.Time));
+    }
 }
 
 /// <summary>

@@ -1,5 +1,7 @@
 using System.Text;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.S3.Catalog;
+using Walrus.S3.Recovery;
 using Walrus.Storage.Commits;
 
 namespace Walrus.Server.Tests.Recovery;
@@ -21,6 +23,21 @@ public sealed class CommitStampTests
         ];
 
         Assert.Equal(oldestFirst, Enumerable.Reverse(oldestFirst).Order());
+    }
+
+    [Fact]
+    public void Names_that_release_15_has_changed_after_a_rollback_are_newer_than_those_of_a_counted_run()
+    {
+        CopiedNames counted = new(new NameLogEnd("log", Length: 1, Checksum: 0), Position: 3, DateTimeOffset.UnixEpoch)
+        {
+            Stamp = new CommitStamp(Guid.Empty, Sequence: 1) { Run = 7 },
+            Version = new CatalogVersion(LastId: 10, Snapshot: 1, IsSettled: true, LastChange: 0),
+        };
+        CopiedNames uncounted = counted with { Stamp = counted.Stamp with { Run = 0 } };
+        CopiedNames changed = uncounted with { Version = counted.Version with { LastId = 30 } };
+
+        Assert.True(CopiedNames.ByAge.Compare(uncounted, counted) < 0);
+        Assert.True(CopiedNames.ByAge.Compare(changed, counted) > 0);
     }
 
     private static CommitStamp Parse(string stamp) =>
