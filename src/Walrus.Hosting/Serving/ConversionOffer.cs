@@ -31,7 +31,7 @@ internal sealed class ConversionOffer(IServiceProvider services) : IOutlookSourc
             IsAtRisk = true,
             IsForOperator = false,
             Remedy = "Run `walrus s3 bucket set NAME --encoding balanced` for each of them, and take a new backup "
-                + "when they are converted. To leave them so, add --s3-encoding balanced.",
+                + "when they are converted. To hide this notice instead, name the encoding of new buckets with --s3-encoding.",
         };
         return [offer];
     }

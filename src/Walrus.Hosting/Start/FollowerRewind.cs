@@ -38,7 +38,10 @@ internal static class FollowerRewind
         }
 
         DateTimeOffset date = await new RestoreDates(options).ChooseAsync(store, time, cancellationToken);
-        await store.BeginRestoreAsync(string.Create(CultureInfo.InvariantCulture, $"before_{date:yyyyMMddHHmmss}"), cancellationToken);
+
+        // While the clock is behind, the dates of two rewinds differ only in their last digit.
+        string aside = string.Create(CultureInfo.InvariantCulture, $"before_{date:yyyyMMddHHmmss_fffffff}");
+        await store.BeginRestoreAsync(aside, cancellationToken);
         await using (ILedgerJournal journal = store.OpenJournal())
             await LoadAsync(spool, journal, cancellationToken);
         await store.FinishRestoreAsync(date, cancellationToken);

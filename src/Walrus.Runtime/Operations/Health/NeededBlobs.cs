@@ -32,7 +32,7 @@ internal sealed class NeededBlobs
     /// <summary>Returns the number of shards that it takes to read every needed blob.</summary>
     public int ShardsToRead(LedgerMachine machine) => StoredEncodings.ShardsToRead(machine.Genesis.Shards, WeakestEncoding(machine));
 
-    /// <summary>A blob that was added since S3's finding counts at once.</summary>
+    /// <summary>Blobs beyond S3's finding count at once. One that takes the place of deleted ones counts at the next finding.</summary>
     private bool HasNeeded(EncodingType type, BlobTotals certified)
     {
         BlobTotals unneeded = Unneeded.GetValueOrDefault(type);

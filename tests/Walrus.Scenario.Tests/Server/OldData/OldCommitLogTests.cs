@@ -11,7 +11,6 @@ using Walrus.S3.Model;
 using Walrus.Server.Tests.Disks;
 using Walrus.Server.Tests.Recovery;
 using Walrus.Storage.Devices;
-using Walrus.Support.Servers;
 using static Walrus.Server.Tests.OldServer;
 
 namespace Walrus.Server.Tests;

@@ -4,7 +4,6 @@ using Walrus.Client.S3;
 using Walrus.Hosting.Serving;
 using Walrus.Server.Tests.Disks;
 using Walrus.Server.Tests.Recovery;
-using Walrus.Support.Servers;
 using static Walrus.Server.Tests.OldServer;
 
 namespace Walrus.Server.Tests;

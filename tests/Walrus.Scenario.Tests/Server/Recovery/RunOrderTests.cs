@@ -8,7 +8,7 @@ namespace Walrus.Server.Tests.Recovery;
 
 /// <summary>Tests that recovery copies and restores keep their order after a clock that was fast has been corrected.</summary>
 [LinuxOnly]
-public sealed class WrongClockTests : IAsyncDisposable
+public sealed class RunOrderTests : IAsyncDisposable
 {
     private readonly RecoverySite _site = new();
 
