@@ -14,6 +14,7 @@ using Walrus.Grains.Time;
 using Walrus.Hosting;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Start;
 using Walrus.Hosting.Transport;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Checkpoints;

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Founding;
 using Walrus.Client.S3;
 using Walrus.Gateway;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.S3;
 using Walrus.S3;
 using Walrus.S3.Access;

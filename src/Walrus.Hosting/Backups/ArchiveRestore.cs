@@ -1,5 +1,6 @@
 using Walrus.Client.Buffers;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Hosting.Stores;
 using Walrus.S3.Catalog;
 using Walrus.Storage;
 using Walrus.Storage.Journals;

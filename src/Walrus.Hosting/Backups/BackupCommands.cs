@@ -9,7 +9,7 @@ using Walrus.Client.S3;
 using Walrus.Client.Text;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Serving;
 

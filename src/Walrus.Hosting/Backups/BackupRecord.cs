@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Walrus.Core.Files;
+using Walrus.Hosting.Files;
 
 namespace Walrus.Hosting.Backups;
 

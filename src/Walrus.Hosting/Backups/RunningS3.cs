@@ -2,6 +2,7 @@ using Walrus.Client.Files;
 using Walrus.Client.Http;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.S3.Catalog;
 

@@ -1,6 +1,6 @@
 using Azure.Storage.Blobs;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Bundles;

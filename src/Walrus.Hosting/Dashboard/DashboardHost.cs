@@ -13,6 +13,7 @@ using Walrus.Gateway.Http;
 using Walrus.Gateway.Websites;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Walrus.Core.Files;
+using Walrus.Hosting.Files;
 
 namespace Walrus.Hosting.Disks;
 

@@ -1,4 +1,5 @@
 using Walrus.Client.Json;
+using Walrus.Hosting.Hardware;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;

@@ -1,3 +1,5 @@
+using Walrus.Hosting.Hardware;
+
 namespace Walrus.Hosting.Disks;
 
 /// <summary>

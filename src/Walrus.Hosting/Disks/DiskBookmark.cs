@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Walrus.Core.Bcs;
+using Walrus.Hosting.Hardware;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Bookmarks;

@@ -3,7 +3,7 @@ using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
-using Walrus.Hosting.Health;
+using Walrus.Hosting.Hardware;
 
 namespace Walrus.Hosting.Disks;
 

@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Disks;

@@ -1,3 +1,4 @@
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Devices;
 

@@ -4,6 +4,7 @@ using Microsoft.Win32.SafeHandles;
 using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
+using Walrus.Hosting.Hardware;
 using Walrus.S3.Protocol.Endpoints;
 
 namespace Walrus.Hosting.Disks;

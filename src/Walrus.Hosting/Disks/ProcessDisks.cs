@@ -1,5 +1,7 @@
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
+using Walrus.Hosting.Files;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.S3.Catalog;
 using Walrus.Storage;

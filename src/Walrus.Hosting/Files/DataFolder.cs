@@ -1,7 +1,7 @@
 using Walrus.Grains.History;
 using Walrus.Grains.Outlook;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Files;
 
 /// <summary>
 /// Names everything in a server's data folder, and says who writes and who removes it. Nothing is removed unless it says so here. The

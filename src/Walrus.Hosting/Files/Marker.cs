@@ -1,6 +1,6 @@
 using Walrus.Core.Files;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Files;
 
 /// <summary>An empty file that says something by existing.</summary>
 internal sealed record Marker(string Path)

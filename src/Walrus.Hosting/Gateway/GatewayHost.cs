@@ -12,7 +12,7 @@ using Walrus.Gateway.Http;
 using Walrus.Gateway.Resuming;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;

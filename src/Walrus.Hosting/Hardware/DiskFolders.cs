@@ -2,7 +2,7 @@ using Walrus.Hosting.Options;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers.Log;
 
-namespace Walrus.Hosting.Disks;
+namespace Walrus.Hosting.Hardware;
 
 /// <summary>The folder layout of a disk. The data folder has the same layout, so it can be one of the disks.</summary>
 internal static class DiskFolders

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Disks;
+namespace Walrus.Hosting.Hardware;
 
 /// <summary>
 /// Expands brace patterns in disk paths. Shells do not expand MinIO's <c>{1...4}</c> syntax, and some shells do not expand <c>{1..4}</c> or

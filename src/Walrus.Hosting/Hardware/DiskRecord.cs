@@ -2,11 +2,12 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 
-namespace Walrus.Hosting.Disks;
+namespace Walrus.Hosting.Hardware;
 
 /// <summary>The state of a disk at the previous startup.</summary>
 /// <param name="Id">The id in the disk's label.</param>

@@ -1,6 +1,6 @@
 using Walrus.Storage.Devices;
 
-namespace Walrus.Hosting.Disks;
+namespace Walrus.Hosting.Hardware;
 
 /// <summary>The total size and the free space of a file system, in bytes.</summary>
 internal sealed record DiskSpace(long Total, long Free)

@@ -1,6 +1,6 @@
 using Walrus.Storage.Devices;
 
-namespace Walrus.Hosting.Disks;
+namespace Walrus.Hosting.Hardware;
 
 /// <summary>Provides access to the disks of <c>--disks</c>. Any call may block for as long as its disk hangs.</summary>
 internal interface IDiskHardware

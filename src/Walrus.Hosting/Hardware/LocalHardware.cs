@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers.Log;
 
-namespace Walrus.Hosting.Disks;
+namespace Walrus.Hosting.Hardware;
 
 /// <summary>The disks of this machine.</summary>
 internal sealed class LocalHardware : IDiskHardware

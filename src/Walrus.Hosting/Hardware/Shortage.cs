@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using Walrus.Hosting.Disks;
 
-namespace Walrus.Hosting.Health;
+namespace Walrus.Hosting.Hardware;
 
 /// <summary>
 /// Describes what a disk has run out of: space, inodes or quota. The operating system's error alone would mislead, because it reports a

@@ -16,6 +16,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger;
 using Walrus.Node.Lifecycle;
 using Walrus.Storage.Spooling;

@@ -5,6 +5,8 @@ using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Ledger;
@@ -13,7 +15,7 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Hosting.Disks;
+namespace Walrus.Hosting.Nodes;
 
 /// <summary>
 /// Keeps each node's capacity vote in line with its disks, or with <c>--capacity</c>. A vote that is neither the node's initial vote nor

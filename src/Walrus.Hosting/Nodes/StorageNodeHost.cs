@@ -16,7 +16,7 @@ using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Grains.Time;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Transport;
 using Walrus.Node.Challenges;
 using Walrus.Node.Documents;

@@ -3,7 +3,7 @@ using Azure.Data.Tables;
 using Azure.Identity;
 using Azure.Storage.Blobs;
 
-namespace Walrus.Hosting.Cloud;
+namespace Walrus.Hosting.Options;
 
 /// <summary>
 /// The process's Azure identity and the clients that use it. The identity is needed if a connection string is only a URL.

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Configuration;
-using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Cloud;
+namespace Walrus.Hosting.Options;
 
 /// <summary>How a process signs in to PostgreSQL.</summary>
 internal enum PostgresAuth

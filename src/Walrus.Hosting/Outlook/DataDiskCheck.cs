@@ -1,11 +1,10 @@
 using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
-using Walrus.Hosting.Disks;
-using Walrus.Hosting.Outlook;
+using Walrus.Hosting.Hardware;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Hosting.Health;
+namespace Walrus.Hosting.Outlook;
 
 /// <summary>
 /// Reports when a disk runs out of space, inodes or quota. This job checks the disks that hold the data folder, the journal and the spool

@@ -3,6 +3,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.S3.Maintenance;
 using Walrus.Storage.Devices;
 

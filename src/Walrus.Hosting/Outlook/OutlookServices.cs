@@ -7,9 +7,10 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Disks;
-using Walrus.Hosting.Health;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Protocol.Endpoints;
 

@@ -2,7 +2,7 @@ using System.Net;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Tls;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Parts;
 
 /// <summary>Computes the endpoints on which the roles of a process listen.</summary>
 internal sealed class Listeners(ServerOptions options)

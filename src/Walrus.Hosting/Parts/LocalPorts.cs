@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Parts;
 
 /// <summary>Checks the availability of local ports.</summary>
 internal static class LocalPorts

@@ -5,7 +5,7 @@ using Walrus.Hosting.Options;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Parts;
 
 /// <summary>
 /// Provides the keys of a network's members. Keys that the network already knows must exist, because with a new key a node could not sign

@@ -6,7 +6,7 @@ using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.ServiceDefaults;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Parts;
 
 /// <summary>
 /// The health check of one listener. It lists all problems of the process, and is Unhealthy if any of them stops the listener's role.

@@ -6,6 +6,7 @@ using Walrus.Core.Signatures;
 using Walrus.Grains.Nodes;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Stores;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Committees;
@@ -15,7 +16,7 @@ using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Parts;
 
 /// <summary>A storage node that a process will host.</summary>
 /// <param name="Index">The node's index in the genesis. A node that joined later has an index after the last genesis node.</param>

@@ -10,7 +10,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Nodes;
-using Walrus.Hosting.S3;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Transport;
 using Walrus.Keeper;
 using Walrus.Ledger.Accounts;

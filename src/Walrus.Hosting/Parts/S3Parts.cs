@@ -1,14 +1,15 @@
 using System.Net;
 using Npgsql;
 using Walrus.Client.Founding;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger.Accounts;
 using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
-namespace Walrus.Hosting.S3;
+namespace Walrus.Hosting.Parts;
 
 /// <summary>Why S3 cannot run.</summary>
 /// <param name="Reason">A one-line message for the operator.</param>

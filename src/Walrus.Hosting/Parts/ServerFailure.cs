@@ -12,7 +12,7 @@ using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Parts;
 
 /// <summary>Explains and classifies the failures that prevent a server from starting or make it exit.</summary>
 internal static class ServerFailure

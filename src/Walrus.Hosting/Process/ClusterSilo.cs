@@ -9,9 +9,10 @@ using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
+using Walrus.Hosting.Silos;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Process;
 
 /// <summary>
 /// Configures the silo of a clustered process: its default endpoints, and how quickly a dead silo is detected (interfaces 7.4).

@@ -5,6 +5,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Evm.Sending;
+using Walrus.Hosting.Parts;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Networks;
 

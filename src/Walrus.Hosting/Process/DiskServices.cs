@@ -6,13 +6,16 @@ using Walrus.Client.Json;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Nodes;
+using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Health;
+using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 
-namespace Walrus.Hosting.Disks;
+namespace Walrus.Hosting.Process;
 
 /// <summary>Adds a server's disks to its status. With <c>--disks</c>, it also registers the disk maintenance jobs.</summary>
 internal static class DiskServices

@@ -1,6 +1,7 @@
 using Walrus.Client.Founding;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Parts;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Journals;
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Grains.Notifying;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Tls;
 
 namespace Walrus.Hosting.Process;

@@ -1,6 +1,8 @@
 using Walrus.Client.Founding;
 using Walrus.Gateway.Payments;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Parts;
 using Walrus.Keeper;
 using Walrus.Ledger.Accounts;
 

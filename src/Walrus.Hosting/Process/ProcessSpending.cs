@@ -1,6 +1,7 @@
 using Walrus.Client.Founding;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
 

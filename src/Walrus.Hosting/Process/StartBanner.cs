@@ -5,7 +5,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
@@ -13,7 +13,7 @@ using Walrus.Ledger;
 using Walrus.S3.Content;
 using Walrus.ServiceDefaults;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Process;
 
 /// <summary>Prints the startup banner: the addresses, a funded account, three sample commands, and "ready".</summary>
 internal static class StartBanner

@@ -1,6 +1,7 @@
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Hosting.Stores;
 
 namespace Walrus.Hosting.Recovery;
 

@@ -1,10 +1,10 @@
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Hosting.Backups;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
 using Walrus.S3.Catalog;

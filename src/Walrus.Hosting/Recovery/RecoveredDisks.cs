@@ -1,5 +1,6 @@
 using Walrus.Hosting.Backups;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Files;
+using Walrus.Hosting.Hardware;
 
 namespace Walrus.Hosting.Recovery;
 

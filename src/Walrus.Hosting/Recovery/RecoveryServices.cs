@@ -3,10 +3,12 @@ using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Recovery.Keys;
+using Walrus.Hosting.Stores;
 
 namespace Walrus.Hosting.Recovery;
 

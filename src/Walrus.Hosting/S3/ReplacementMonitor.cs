@@ -4,6 +4,7 @@ using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 

@@ -16,7 +16,7 @@ using Walrus.Gateway.Development;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Gateway;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
 using Walrus.S3.Protocol;

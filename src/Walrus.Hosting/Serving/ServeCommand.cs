@@ -5,6 +5,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Text;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Process;
 
 namespace Walrus.Hosting.Serving;

@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.Files;
 using Walrus.Hosting.Backups;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Recovery;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Recovery.Keys;
 using Walrus.Storage.Devices;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using Walrus.Client.Files;
 using Walrus.Core.Files;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 
 namespace Walrus.Hosting.Serving;
 

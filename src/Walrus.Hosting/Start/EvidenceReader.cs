@@ -1,10 +1,9 @@
 using Walrus.Core.Bcs;
 using Walrus.Grains.Ledger;
-using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Recovery.Copies;
-using Walrus.Hosting.S3;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;

@@ -3,13 +3,12 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Grains.Ledger;
-using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Start;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Start;
 
 /// <summary>
 /// Implements <c>--ledger-was-restored</c> for a follower by truncating its journal to the last block that the orderer still has. As in a

@@ -7,7 +7,7 @@ using Walrus.Hosting.Options;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Start;
 
 /// <summary>Prepares the journal of a process that follows another operator's ledger, and holds its connections to the contacts.</summary>
 internal sealed class FollowerStart : IDisposable

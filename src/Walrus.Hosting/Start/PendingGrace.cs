@@ -1,6 +1,7 @@
 using Walrus.Grains.Nodes;
+using Walrus.Hosting.Files;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Start;
 
 /// <summary>
 /// Keeps the markers of a restore until the nodes have saved their grace period. Without them, a start that fails after rewinding the

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Walrus.Hosting.Backups;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
-using Walrus.Hosting.Recovery;
+using Walrus.Hosting.Recovery.Copies;
+using Walrus.Hosting.Stores;
 
 namespace Walrus.Hosting.Start;
 

@@ -1,4 +1,3 @@
-using Walrus.Hosting.Backups;
 using Walrus.Hosting.Recovery.Copies;
 
 namespace Walrus.Hosting.Start;

@@ -1,5 +1,6 @@
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;

@@ -1,3 +1,4 @@
+using Walrus.Hosting.Files;
 using Walrus.S3.Catalog;
 
 namespace Walrus.Hosting.Start;

@@ -1,5 +1,5 @@
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Start;

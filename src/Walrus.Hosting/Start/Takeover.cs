@@ -1,11 +1,11 @@
 using Walrus.Core.Files;
 using Walrus.Hosting.Cloud;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
-using Walrus.Hosting.S3;
+using Walrus.Hosting.Parts;
+using Walrus.Hosting.Stores;
 
-namespace Walrus.Hosting.Backups;
+namespace Walrus.Hosting.Start;
 
 /// <summary>
 /// Prevents a restored copy of a server from using the original's stores. Both ledgers belong to the same network, so no other check can

@@ -4,10 +4,9 @@ using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Hosting.Backups;
+namespace Walrus.Hosting.Stores;
 
 /// <summary>A journal in Azure. It has no lock, so a restore looks for the heartbeat blobs of running processes.</summary>
 internal sealed class AzureLedgerStore(ServerOptions options) : LedgerStore(options)

@@ -2,11 +2,10 @@ using System.Globalization;
 using Npgsql;
 using Walrus.Core.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Hosting.Backups;
+namespace Walrus.Hosting.Stores;
 
 /// <summary>
 /// The folder, schema or container of the ledger's journal. A restore writes a marker there, which tells every process of the cluster that

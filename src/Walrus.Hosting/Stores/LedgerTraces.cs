@@ -1,6 +1,6 @@
 using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
@@ -8,7 +8,7 @@ using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Stores;
 
 /// <summary>Finds out which ledger a process's data belongs to, without changing anything.</summary>
 internal sealed class LedgerTraces(ServerOptions options)

@@ -3,7 +3,7 @@ using Walrus.Core.Files;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Blocks;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Stores;
 
 /// <summary>
 /// Records, in the data folder, the bookmarks that were rewound by a restore. The bookmark on a disk that was read-only or missing during

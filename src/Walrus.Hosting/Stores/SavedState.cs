@@ -2,13 +2,13 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Files;
 using Walrus.Ledger.Snapshots;
 using Walrus.Storage;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Hosting.Backups;
+namespace Walrus.Hosting.Stores;
 
 /// <summary>The signatures with which an epoch's committee handed over to the next one.</summary>
 internal sealed record SavedHandover(Epoch Epoch, byte[] Bytes)

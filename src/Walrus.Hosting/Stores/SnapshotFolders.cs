@@ -2,13 +2,14 @@ using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
 using Walrus.Grains.Ledger;
+using Walrus.Hosting.Files;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Snapshots;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Stores;
 
 /// <summary>The ledger's snapshots in a data folder.</summary>
 internal sealed class SnapshotFolders(string data)

@@ -1,11 +1,12 @@
 using Walrus.Core.Files;
 using Walrus.Grains.Ledger;
+using Walrus.Hosting.Files;
 using Walrus.Ledger.Stores;
 using Walrus.Storage;
 using Walrus.Storage.Devices;
 using Walrus.Storage.States;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Stores;
 
 /// <summary>
 /// The folder <c>ledger/state</c>, which holds a lock, the store and a marker file. The store is discarded if the marker is missing. Damage

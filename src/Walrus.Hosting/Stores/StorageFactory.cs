@@ -1,12 +1,12 @@
 using Azure.Storage.Blobs;
 using Walrus.Hosting.Cloud;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Stores;
 
 /// <summary>Creates the journal and the sliver stores of the configured kinds.</summary>
 internal sealed class StorageFactory(ServerOptions options)

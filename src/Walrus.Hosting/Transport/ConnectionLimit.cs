@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
-using Walrus.Hosting.Process;
 
 namespace Walrus.Hosting.Transport;
 

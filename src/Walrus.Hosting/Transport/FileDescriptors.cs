@@ -1,7 +1,7 @@
 using System.Globalization;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Transport;
 
 /// <summary>The limit on this process's open files and sockets. The runtime has already raised the limit as far as it can.</summary>
 internal static class FileDescriptors

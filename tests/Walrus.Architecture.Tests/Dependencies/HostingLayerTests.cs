@@ -4,8 +4,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Walrus.Architecture.Tests;
 
 /// <summary>
-/// Checks the dependencies between the folders of <c>Walrus.Hosting</c>. Types are matched by name, because they keep their namespace when
-/// their file moves.
+/// Checks the dependencies between the folders of <c>Walrus.Hosting</c>. Types are matched by name, because public ones keep their
+/// namespace when their file moves.
 /// </summary>
 [Scenario]
 public sealed class HostingLayerTests
@@ -15,7 +15,7 @@ public sealed class HostingLayerTests
     /// <summary>The layers, the lowest first. The folders of one layer may use each other.</summary>
     private static readonly string[][] Layers =
     [
-        ["Files"], ["Options", "Tls", "Hardware", "Orleans"], ["Transport"], ["Stores", "Cloud"], ["Disks"], ["Parts"], ["Clusters"],
+        ["Files"], ["Options", "Tls", "Hardware", "Silos"], ["Transport"], ["Stores", "Cloud"], ["Disks"], ["Parts"], ["Clusters"],
         ["Nodes"], ["Outlook"], ["Health"], ["Gateway", "S3", "Dashboard"], ["Recovery/Copies"], ["Start"], ["Process"],
         ["Backups", "Recovery", "Serving"], ["Documents"], ["", "Compatibility"],
     ];
@@ -33,6 +33,15 @@ public sealed class HostingLayerTests
     [Fact]
     public void Every_folder_has_a_layer() =>
         Assert.Equal(Layers.SelectMany(static layer => layer).Order(), Files.Select(FolderOf).Distinct().Order());
+
+    [Fact]
+    public void The_namespace_of_an_internal_type_is_its_folder() => Findings.None(
+        "Files in another namespace than their folder",
+        from file in Files
+        from declared in NodesOf(file).OfType<BaseNamespaceDeclarationSyntax>()
+        where !declared.Members.Any(static type => type.Modifiers.Any(static modifier => modifier.Text == "public"))
+        where declared.Name.ToString() != string.Join('.', ["Walrus.Hosting", .. file.Split('/')[..^1]])
+        select file);
 
     [Fact]
     public void Each_layer_uses_only_lower_layers()

@@ -13,7 +13,7 @@ public sealed partial class ProblemTests
     private static readonly string[] Namesakes =
     [
         // A job.
-        "src/Walrus.Hosting/Orleans/PostgresConnections.cs: database_connections",
+        "src/Walrus.Hosting/Silos/PostgresConnections.cs: database_connections",
         // The notes that a restore leaves behind.
         "src/Walrus.Hosting/Stores/AzureLedgerStore.cs: restored",
         "src/Walrus.Hosting/Stores/LedgerStore.cs: restored",

@@ -4,7 +4,7 @@ using Walrus.Core.Messages;
 using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 

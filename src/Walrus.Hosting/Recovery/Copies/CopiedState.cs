@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.Storage;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;

@@ -1,4 +1,4 @@
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 

@@ -1,4 +1,5 @@
 using Walrus.Core.Files;
+using Walrus.Hosting.Files;
 
 namespace Walrus.Hosting.Recovery.Copies;
 

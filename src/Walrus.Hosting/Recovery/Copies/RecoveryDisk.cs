@@ -1,7 +1,8 @@
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Hosting.Recovery;
+namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>A disk that may hold a recovery copy and a share of the keys. The properties do not access the disk.</summary>
 /// <param name="disk">The disk's state, or null for a data folder that is not one of the process's disks.</param>

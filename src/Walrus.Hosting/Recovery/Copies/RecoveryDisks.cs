@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Recovery;
+namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
 /// Decides which disks may hold recovery data. On a single server, the recovery copies must survive the loss of the data folder, so that

@@ -1,10 +1,12 @@
 using System.Globalization;
 using Walrus.Core.Files;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Files;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Storage;
 
-namespace Walrus.Hosting.Recovery;
+namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
 /// The <c>recovery</c> folder on a disk. It is outside <c>slivers</c>, because earlier releases would mistake a folder there for a node.

@@ -1,6 +1,6 @@
 using Walrus.Hosting.Nodes;
 
-namespace Walrus.Hosting.Recovery;
+namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>The intervals and timeouts for keeping the recovery copies up to date. Only tests change these values.</summary>
 /// <param name="Scrub">How recovery copies and key shares are checked for damage, or null if scrubbing is off.</param>

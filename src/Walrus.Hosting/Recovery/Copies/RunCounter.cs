@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Files;
+using Walrus.Hosting.Files;
 
 namespace Walrus.Hosting.Recovery.Copies;
 

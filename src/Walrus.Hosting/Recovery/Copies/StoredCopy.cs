@@ -1,5 +1,5 @@
-using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Stores;
 using Walrus.S3.Recovery;
 using Walrus.Storage;
 using Walrus.Storage.Checkpoints;

@@ -5,7 +5,9 @@ using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
 using Walrus.Hosting.Backups;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Hosting.Recovery.Keys;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Core.Files;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Recovery.Keys;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Configuration;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Tests.Disks;

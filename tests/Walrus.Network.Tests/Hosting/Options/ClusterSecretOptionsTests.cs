@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Silos;
 
 namespace Walrus.Hosting.Tests;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 
 namespace Walrus.Hosting.Tests.Process;
 

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Health;
 using Walrus.Grains.Health;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 
 namespace Walrus.Hosting.Tests.Process;
 

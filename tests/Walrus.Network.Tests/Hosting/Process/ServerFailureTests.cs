@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Npgsql;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Storage;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;

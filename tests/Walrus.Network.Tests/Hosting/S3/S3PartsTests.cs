@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.Founding;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.S3;
+using Walrus.Hosting.Parts;
 
 namespace Walrus.Hosting.Tests.S3;
 

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Walrus.Grains.Outlook;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Serving;
 using Walrus.S3.Model;
 using Walrus.Support.Servers;

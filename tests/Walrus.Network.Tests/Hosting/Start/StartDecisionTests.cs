@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
-using Walrus.Hosting.Process;
 using Walrus.Hosting.Start;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;

@@ -2,6 +2,7 @@ using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 
 namespace Walrus.Server.Tests.Disks;
 

@@ -1,4 +1,5 @@
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Disks;
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 
 namespace Walrus.Server.Tests.Disks;
 

@@ -1,5 +1,5 @@
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Transport;
 
 namespace Walrus.Hosting.Tests;
 

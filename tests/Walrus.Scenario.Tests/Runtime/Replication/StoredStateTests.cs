@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
-using Walrus.Hosting;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Files;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Stores;

@@ -7,7 +7,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
-using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Accounts;

@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Nodes;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Nodes;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Stores;
 using Walrus.Testing;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Server.Tests.Disks;

@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Ledger;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Stores;
 using Walrus.Ledger;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.S3;
 using Walrus.S3.Maintenance.Snapshots;

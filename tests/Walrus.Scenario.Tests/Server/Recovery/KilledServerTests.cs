@@ -1,7 +1,7 @@
 using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
-using Walrus.Hosting.Recovery;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Server.Tests.Disks;
 using Walrus.Support.Stores;
 

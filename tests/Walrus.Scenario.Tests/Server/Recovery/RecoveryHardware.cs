@@ -1,4 +1,4 @@
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Server.Tests.Disks;
 using Walrus.Storage.Devices;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Grains.Ledger;
-using Walrus.Hosting.Recovery;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Server.Tests.Disks;
 
 namespace Walrus.Server.Tests.Recovery;

@@ -3,7 +3,7 @@ using Walrus.Client.Json;
 using Walrus.Grains.Challenges;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
-using Walrus.Hosting.Recovery;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Node.Healing;
 using Walrus.Server.Tests.Disks;
 using Walrus.Server.Tests.Recovery;

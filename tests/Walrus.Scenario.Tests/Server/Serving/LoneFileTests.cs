@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Grains.Ledger;
-using Walrus.Hosting.Recovery;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.Server.Tests.Disks;

@@ -140,7 +140,7 @@ public sealed class ProblemTests : IAsyncLifetime
 
         HealthRegistry registry = CreateBoard();
         LedgerScrub scrub = new(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance);
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLoggerFactory.Instance);
         await scrub.StepAsync(Cancel);
         Assert.Equal("journal_damaged", NamesOn(registry));
         Assert.Contains(segment, Assert.Single(registry.Check()).Reason, StringComparison.Ordinal);
@@ -161,7 +161,7 @@ public sealed class ProblemTests : IAsyncLifetime
         left = errors;
 
         await new LedgerScrub(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance)
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLoggerFactory.Instance)
             .StepAsync(Cancel);
 
         Assert.Equal(problem, NamesOn(registry));
@@ -184,7 +184,7 @@ public sealed class ProblemTests : IAsyncLifetime
 
         Task StartScrubAsync(int hours) => new LedgerScrub(
             journal, _network.Ledger, new ScrubPlan(1 << 30), new ShiftedClock(TimeSpan.FromHours(hours)), registry,
-            NullLogger<LedgerScrub>.Instance, note).StepAsync(Cancel);
+            NullLoggerFactory.Instance, note).StepAsync(Cancel);
     }
 
     [Fact]
@@ -200,7 +200,7 @@ public sealed class ProblemTests : IAsyncLifetime
         HealthRegistry registry = CreateBoard();
 
         await new LedgerScrub(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance, note)
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLoggerFactory.Instance, note)
             .StepAsync(Cancel);
 
         Assert.Equal("journal_damaged", NamesOn(registry));

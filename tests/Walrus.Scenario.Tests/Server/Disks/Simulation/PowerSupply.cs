@@ -1,5 +1,5 @@
 using Microsoft.Win32.SafeHandles;
-using Walrus.Hosting.Disks;
+using Walrus.Hosting.Hardware;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Server.Tests.Disks.Simulation;

@@ -4,7 +4,7 @@ using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Server.Tests.Recovery;
 
 namespace Walrus.Server.Tests.Disks.Simulation;

@@ -1,6 +1,7 @@
 using System.Data;
 using System.Globalization;
 using Microsoft.Data.Sqlite;
+using Walrus.Hosting.Silos;
 
 namespace Walrus.Hosting;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// The SQL scripts of one kind of database for Orleans' ADO.NET providers. The providers contain no SQL. They read it from the table

@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Founding;
 using Walrus.Core.Signatures;
+using Walrus.Hosting.Silos;
 
 namespace Walrus.Hosting.Tests;
 

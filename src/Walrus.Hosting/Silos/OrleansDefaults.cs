@@ -1,7 +1,9 @@
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Configuration;
 using Npgsql;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Silos;
 using Walrus.Storage;
 
 namespace Walrus.Hosting;

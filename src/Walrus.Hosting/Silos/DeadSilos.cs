@@ -5,7 +5,7 @@ using Walrus.Client.Health;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Declares a process dead if it has definitely exited (interfaces 7.4). A running machine refuses connections to a port without a
@@ -14,7 +14,7 @@ namespace Walrus.Hosting;
 /// </summary>
 internal sealed partial class DeadSilos(
     IClusterMembershipService membership, IMembershipTable table, ILocalSiloDetails self, HealthRegistry health, TimeProvider time,
-    ILogger<DeadSilos> logger) : IJob
+    ILoggerFactory logs) : IJob
 {
     /// <summary>The number of successors in the address ring that each process monitors, and so the number that may fail at once.</summary>
     private const int Watched = 3;
@@ -23,6 +23,8 @@ internal sealed partial class DeadSilos(
     /// <summary>How long a suspicion remains valid. This is the same duration that Orleans uses.</summary>
     private static readonly TimeSpan SuspicionLife = TimeSpan.FromMinutes(2);
 
+    // Operators filter by the released name of this category.
+    private readonly ILogger _logger = logs.CreateLogger("Walrus.Hosting.DeadSilos");
     private readonly Dictionary<SiloAddress, int> _refusals = [];
     private readonly HashSet<SiloAddress> _fallen = [];
     private SiloAddress[] _silent = [];
@@ -61,7 +63,7 @@ internal sealed partial class DeadSilos(
             if (count < RefusalsForDeath || !await IsWitnessedAsync(silo, stop))
                 continue;
             if (_fallen.Add(silo))
-                Log.Fallen(logger, silo.Endpoint);
+                Log.Fallen(_logger, silo.Endpoint);
             await membership.TryKill(silo);
             // If TryKill failed temporarily, it is retried after the next series of refusals.
             _refusals[silo] = 0;
@@ -73,7 +75,7 @@ internal sealed partial class DeadSilos(
         foreach (SiloAddress removed in _silent.Where(silo => membership.CurrentSnapshot.GetSiloStatus(silo) == SiloStatus.Dead))
         {
             if (_fallen.Add(removed))
-                Log.Removed(logger, removed.Endpoint);
+                Log.Removed(_logger, removed.Endpoint);
         }
 
         _silent = silent;

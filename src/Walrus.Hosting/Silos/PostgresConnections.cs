@@ -8,7 +8,7 @@ using Walrus.Grains.Jobs;
 using Walrus.Hosting.Options;
 using Walrus.Storage;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Makes Orleans' providers use the process's PostgreSQL pool, and reports if clients could exhaust the server's connections.

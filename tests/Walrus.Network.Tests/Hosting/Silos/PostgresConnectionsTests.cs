@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Silos;
 
 namespace Walrus.Hosting.Tests;
 

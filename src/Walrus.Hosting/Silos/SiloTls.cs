@@ -7,7 +7,7 @@ using Orleans.Connections.Security;
 using Walrus.Client.Founding;
 using Walrus.Core.Signatures;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Mutual TLS between the silos of a cluster that uses a cluster secret. All silos derive the same key, and accept only peers that have it.
@@ -25,7 +25,7 @@ internal sealed partial class SiloTls(ClusterSecret secret)
     {
         SslStreamCertificateContext certificate = _key.CreateCertificate(HostName);
         silo.Services.AddOptions<Orleans.Configuration.SiloConnectionOptions>()
-            .Configure<ILogger<SiloTls>>((_, logger) => _logger = logger);
+            .Configure<ILoggerFactory>((_, logs) => _logger = logs.CreateLogger("Walrus.Hosting.SiloTls"));
         silo.UseTls(certificate.TargetCertificate, tls =>
         {
             tls.ClientCertificateMode = RemoteCertificateMode.RequireCertificate;

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
+using Walrus.Hosting.Silos;
 
 namespace Walrus.Hosting.Tests;
 
@@ -65,7 +66,7 @@ public sealed class DeadSilosTests
     {
         IMeterFactory meters = new ServiceCollection().AddMetrics().BuildServiceProvider().GetRequiredService<IMeterFactory>();
         HealthRegistry health = new(TimeProvider.System, meters, NullLogger<HealthRegistry>.Instance);
-        DeadSilos job = new(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLogger<DeadSilos>.Instance);
+        DeadSilos job = new(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLoggerFactory.Instance);
         return new JobRunner(job, new JobRegistry(health), health, TimeProvider.System, NullLogger.Instance);
     }
 

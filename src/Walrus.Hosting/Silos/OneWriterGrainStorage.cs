@@ -1,6 +1,6 @@
 using Orleans.Storage;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Serializes writes to a grain storage whose database allows only one writer. Otherwise a second writer would find the SQLite file locked,

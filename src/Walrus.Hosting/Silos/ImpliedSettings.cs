@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Clusters;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>The Orleans settings that a cluster secret implies. Values that the operator has configured take precedence.</summary>
 internal static class ImpliedSettings

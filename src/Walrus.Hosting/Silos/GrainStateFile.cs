@@ -1,7 +1,7 @@
 using Microsoft.Data.Sqlite;
 using Walrus.Core.Files;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// The SQLite file in which grains save their progress. The ledger and the slivers are authoritative for all of it, so this file must never

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Grains.Health;
+using Walrus.Hosting.Silos;
 
 namespace Walrus.Hosting.Tests;
 

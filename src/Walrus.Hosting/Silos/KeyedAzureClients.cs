@@ -2,10 +2,9 @@ using Azure.Storage.Blobs;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Registers the clients that Orleans' Azure providers require. Aspire identifies each client by a key, such as

@@ -1,4 +1,5 @@
 using Orleans.TestingHost;
+using Walrus.Hosting.Silos;
 
 namespace Walrus.Hosting.Tests;
 

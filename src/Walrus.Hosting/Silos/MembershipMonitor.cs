@@ -3,7 +3,7 @@ using Walrus.Client.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Logs once when the cluster's membership table becomes unreadable, and once when it recovers. Orleans logs a stack trace for every
@@ -12,13 +12,15 @@ namespace Walrus.Hosting;
 /// </summary>
 internal sealed partial class MembershipMonitor(
     IMembershipTable table, ILocalSiloDetails self, IFatalErrorHandler end, LedgerReplica replica, TimeProvider time,
-    ILogger<MembershipMonitor> logger) : IJob
+    ILoggerFactory logs) : IJob
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     // The ledger writes a block within 30 seconds, and reports the outage itself if it uses the same database.
     private const int FailuresToSay = 7;
 
+    // Operators filter by the released name of this category.
+    private readonly ILogger _logger = logs.CreateLogger("Walrus.Hosting.MembershipMonitor");
     private bool _isMember, _isLogged;
     private int _failures;
 
@@ -32,7 +34,7 @@ internal sealed partial class MembershipMonitor(
         if (await FindTroubleAsync(cancellationToken) is not { } trouble)
         {
             if (_isLogged)
-                Log.Back(logger);
+                Log.Back(_logger);
             (_failures, _isLogged) = (0, false);
             return StepResult.Done;
         }
@@ -40,7 +42,7 @@ internal sealed partial class MembershipMonitor(
         // If the ledger uses the same database, the outage has already been logged.
         if (++_failures >= FailuresToSay && !_isLogged && replica.Trouble is null)
         {
-            Log.Away(logger, trouble.TrimEnd('.'));
+            Log.Away(_logger, trouble.TrimEnd('.'));
             _isLogged = true;
         }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Npgsql;
+using Walrus.Hosting.Silos;
 using Walrus.Storage;
 
 namespace Walrus.Hosting;

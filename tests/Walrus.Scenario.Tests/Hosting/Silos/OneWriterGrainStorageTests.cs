@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Storage;
 using Orleans.TestingHost;
+using Walrus.Hosting.Silos;
 
 namespace Walrus.Hosting.Tests;
 

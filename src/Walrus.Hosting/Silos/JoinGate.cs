@@ -2,7 +2,7 @@ using System.Net;
 using Walrus.Client.Health;
 using Walrus.Grains.Health;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Prevents a process from joining while it cannot reach a running member. The members would declare it dead, so it would keep exiting and

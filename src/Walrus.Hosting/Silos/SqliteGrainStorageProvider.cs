@@ -5,11 +5,10 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Orleans.Providers;
 using Orleans.Storage;
-using Walrus.Hosting;
 
 [assembly: RegisterProvider(SqliteGrainStorageProvider.ProviderType, "GrainStorage", "Silo", typeof(SqliteGrainStorageProvider))]
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Stores grain state in a SQLite file with the tables of <see cref="OrleansSqliteSchema"/>. It wraps Orleans' ADO.NET provider to
@@ -44,6 +43,6 @@ internal sealed class SqliteGrainStorageProvider : IProviderBuilder<ISiloBuilder
         GrainStateFile file = new(new SqliteConnectionStringBuilder(configurationSection["ConnectionString"]).DataSource);
         builder.Services.AddKeyedSingleton<IGrainStorage>(name, (services, _) => new DerivedGrainStorage(
             new OneWriterGrainStorage(AdoNetGrainStorageFactory.Create(services, name)), file,
-            services.GetRequiredService<ILogger<DerivedGrainStorage>>()));
+            services.GetRequiredService<ILoggerFactory>()));
     }
 }

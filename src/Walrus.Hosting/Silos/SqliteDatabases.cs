@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 using Walrus.Core.Files;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Prepares SQLite files that are configured for Orleans like any other database: with the provider <c>AdoNet</c>, the invariant
