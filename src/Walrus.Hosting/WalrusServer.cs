@@ -242,6 +242,7 @@ public static class WalrusServer
         if (options.Served is { Settings.FoundedBy: null })
             builder.Services.AddSingleton<IOutlookSource>(new OlderDefaults(options));
         builder.AddWalrus(process.Parts);
+        builder.Services.AddIncidentMessages(options);
         ConversionOffer.AddIfDefaultIsBalanced(builder.Services, options);
     }
 
