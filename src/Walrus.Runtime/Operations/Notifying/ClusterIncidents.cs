@@ -39,7 +39,7 @@ internal sealed class ClusterIncidents
     /// server's name is left out, because a new container has a new one.
     /// </summary>
     public string KeyOf(IncidentBody incident) => incident.Nodes is null
-        ? $"{incident.Problem}/{incident.Subject}"
+        ? $"{incident.GetTopic()}/{incident.Subject}"
         : $"disk/{incident.Subject}/{(_isCluster ? incident.Processes?[0] : null)}";
 
     /// <summary>Returns whether any process still has the incident, even if only as the consequence of another.</summary>
