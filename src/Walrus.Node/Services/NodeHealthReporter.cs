@@ -1,4 +1,5 @@
 using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
 using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Contracts.Slivers;
 using Walrus.Grains.Ledger;
@@ -29,7 +30,7 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
         ShardStatusDetail? detail = detailed ? new ShardStatusDetail(
             [.. report.Shards.Select(Describe)],
             [.. report.ReadOnly.Select(static shard => new ShardHealth(shard, ShardHealthStatus.ReadOnly))]) : null;
-        ulong pending = (ulong)report.Backlog + (ulong)CountUnchecked(report.EventCursor);
+        ulong pending = (ulong)report.Backlog + (ulong)CountUnchecked(report);
         EventProgress progress = new(report.EventCursor, pending, report.EventCursor == 0 ? null : report.EventCursor - 1);
         return new NodeHealth(
             time.GetElapsedTime(_started), report.Epoch, node.KeyIn(replica).PublicKey.Bytes,
@@ -41,10 +42,20 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
     }
 
     /// <summary>
-    /// Counts, up to a limit, the blobs certified since the node stopped following the ledger. The node may lack any of them.
+    /// Counts, up to a limit, the certified blobs that the follower has not checked yet, and that the node may lack. A follower that waits
+    /// for a stalled disk reports no failure for a long time, so its blobs are looked up here, unless the node has repairs anyway.
     /// </summary>
-    private int CountUnchecked(ulong cursor) =>
-        node.FollowingFailure is null ? 0 : replica.ListCertified(cursor, ulong.MaxValue).Take(RepairPass.Window).Count();
+    private int CountUnchecked(NodeReport report)
+    {
+        IEnumerable<BlobId> blobs = replica.ListCertified(report.EventCursor, ulong.MaxValue).Select(static blob => blob.BlobId);
+        if (node.FollowingFailure is not null)
+            return blobs.Take(RepairPass.Window).Count();
+        if (report.Backlog > 0 || node.HasForeignSlivers)
+            return 0;
+
+        ShardIndex[] shards = [.. report.Shards.Select(static shard => shard.Shard)];
+        return blobs.Take(NodeHealer.Capacity).Count(blob => !node.Store.HoldsAll(replica, blob, shards) || node.Store.HasUnsynced(blob));
+    }
 
     private IEnumerable<string> FindProblems()
     {
