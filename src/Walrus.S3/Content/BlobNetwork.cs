@@ -90,7 +90,7 @@ internal sealed class BlobNetwork(
         BlobObject stored = (outcome is PublishOutcome.NewlyCreated created ? account.Find(created.Blob.Id) : null)
             ?? throw S3Exception.SlowDown($"The ledger does not have the new blob {outcome.BlobId}.");
         if (blob.Plan.IsMove)
-            await disks.WaitForAsync(stored.BlobId, cancellationToken);
+            await disks.WaitForAsync([stored.BlobId], cancellationToken);
         return PlaceFiles(blob, stored.End < end ? await ExtendAsync(stored, end, cancellationToken) : stored);
     }
 

@@ -63,8 +63,8 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     /// </summary>
     public bool CanWait => Purpose is StorePurpose.Rewrite or StorePurpose.Merge or StorePurpose.Conversion;
 
-    /// <summary>Whether maintenance copies files that were acknowledged earlier, and then gives up their old place.</summary>
-    public bool IsMove => CanWait || Purpose is StorePurpose.Packing or StorePurpose.Purge;
+    /// <summary>Whether the files were acknowledged earlier, and give up their old place once the new blob is stored.</summary>
+    public bool IsMove { get; init; }
 
     /// <inheritdoc cref="Placement.Merges"/>
     public int Merges { get; init; }

@@ -25,12 +25,18 @@ internal sealed class WorkingDisks(S3Setup setup, BlobAccount account, LocalNode
     /// <summary>Returns whether a caller that has waited for the disks since this timestamp should go on without them.</summary>
     public bool AreOverdue(long since) => clock.GetElapsedTime(since) >= Patience;
 
-    public async Task WaitForAsync(BlobId blob, CancellationToken cancellationToken)
+    public async Task WaitForAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
     {
         long since = clock.GetTimestamp();
-        while (!Have(blob) && !AreOverdue(since))
-            await Task.Delay(Pause, clock.Underlying, cancellationToken);
+        foreach (BlobId blob in blobs)
+        {
+            while (!Have(blob) && !AreOverdue(since))
+                await PauseAsync(cancellationToken);
+        }
     }
+
+    /// <summary>Waits until it is worth checking the disks again.</summary>
+    public Task PauseAsync(CancellationToken cancellationToken) => Task.Delay(Pause, clock.Underlying, cancellationToken);
 
     private static bool Works(LocalNode node) => node is { Stopped: false, IsDiskHung: false, HasForeignSlivers: false, DiskFailure: null };
 

@@ -13,7 +13,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed class ObjectMaintenance(
     S3Setup setup, CatalogDatabase catalog, ProgressTable saved, ContentStore store, ContentReader reader, NetworkClock clock,
-    MovePause pause)
+    MovePause pause, WorkingDisks disks)
 {
     private const int VersionsPerPage = 500;
 
@@ -100,6 +100,8 @@ internal sealed class ObjectMaintenance(
             await store.ProtectAsync(bucket, copies.SelectMany(static copy => copy.Stored), cancellationToken);
         }
 
+        IEnumerable<Placement?> places = copies.SelectMany(static copy => copy.Stored).Select(static file => file.Placement);
+        await disks.WaitForAsync(places.OfType<Placement>().Select(static place => place.Location.Blob), cancellationToken);
         await catalog.WriteAsync(db => ReplaceContentAsync(db, bucket, version.Summary.Id, copies), cancellationToken);
     }
 

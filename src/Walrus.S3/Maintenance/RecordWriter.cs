@@ -64,7 +64,7 @@ internal sealed class RecordWriter(
         NewExtent stored = new(
             new Extent(Id: 0, records.Length, SealedKey: null, Data: null, Location: null), records.Length, placements[^1]);
 
-        // A request waits for this, so it cannot wait for a slow disk as other moves do. The database then goes on protecting the files.
+        // Every locked upload waits for this, so it does not wait for a slow disk. The database then goes on protecting the files.
         Extent[] atRisk = smallFiles is [] || disks.Have(placements[0].Location.Blob) ? [] : smallFiles;
         return await catalog.WriteAsync(
             async db =>

@@ -152,7 +152,7 @@ internal sealed class ExtentMover(
         if (download.Extents is [])
             return 0;
 
-        plan = plan with { IsEncrypted = download.Extents.All(IsEncrypted) };
+        plan = plan with { IsEncrypted = download.Extents.All(IsEncrypted), IsMove = true };
         Placement[] placements = await writer.StoreAsync(download.Contents, plan, cancellationToken);
         foreach ((Extent, Placement)[] copies in download.Extents.Zip(placements).Chunk(FilesPerWrite))
             await catalog.WriteManyAsync(db => SwitchAsync(db, bucket, copies, plan), cancellationToken);

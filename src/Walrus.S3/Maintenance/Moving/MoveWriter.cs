@@ -20,6 +20,9 @@ internal sealed class MoveWriter(
             return true;
         if (Budget.MustSave || await catalog.QueryAsync(DeletableBlobs.HasReleasedBlobAsync))
             await UnlessOutOfRoomAsync(snapshots.TakeIfChangedAsync(cancellationToken));
+
+        // Until its adoption, a snapshot frees nothing, and the network would wrongly seem full.
+        await snapshots.WaitForAdoptionAsync(cancellationToken);
         return await snapshots.DeleteUnneededAsync(cancellationToken)
             || await UnlessOutOfRoomAsync(snapshots.ShrinkAsync(cancellationToken));
     }

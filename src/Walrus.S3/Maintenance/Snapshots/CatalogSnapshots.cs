@@ -74,6 +74,13 @@ internal sealed class CatalogSnapshots(
             IsMissing(state) || (state.HasChanges && (state.Taken is not { } taken || (clock.GetUtcNow() - taken).Duration() >= Period)),
         cancellationToken);
 
+    /// <summary>If a snapshot waits for a slow disk, waits until it has become the catalog's last one.</summary>
+    public async Task WaitForAdoptionAsync(CancellationToken cancellationToken)
+    {
+        while (_adoption.IsWaiting && !await TakeIfAsync(static _ => false, cancellationToken))
+            await disks.PauseAsync(cancellationToken);
+    }
+
     /// <summary>
     /// Replaces the snapshot chain with a full snapshot if that frees space. Returns true if the chain was replaced. A chain can be larger
     /// than a full snapshot, because the chain still contains deleted rows and the contents of files that have since been packed.

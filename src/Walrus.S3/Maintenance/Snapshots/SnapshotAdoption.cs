@@ -20,6 +20,8 @@ internal sealed class SnapshotAdoption(
     /// <param name="Since">The timestamp from which snapshots have waited for the disks.</param>
     private sealed record Candidate(SnapshotLink Head, SnapshotState Saved, long LastId, long Since);
 
+    public bool IsWaiting => _waiting is not null;
+
     /// <summary>Reads the catalog's state as it will be after the adoption, so that a snapshot that waits is not taken again.</summary>
     public async Task<SnapshotState> ReadStateAsync()
     {

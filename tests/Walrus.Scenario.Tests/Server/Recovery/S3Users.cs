@@ -32,7 +32,7 @@ internal sealed class S3Users(string data) : IDisposable
 
     private Uri Url => new(Root["AWS_ENDPOINT_URL"]);
 
-    public Task CreateBucketAsync() => Management.CreateBucketAsync(Bucket, isPublic: false, CancellationToken.None, "full");
+    public Task CreateBucketAsync(bool isPublic = false) => Management.CreateBucketAsync(Bucket, isPublic, CancellationToken.None, "full");
 
     public async Task PutAsync(string key, int length, Dictionary<string, string>? headers = null)
     {
@@ -42,16 +42,34 @@ internal sealed class S3Users(string data) : IDisposable
         _objects[key] = content;
     }
 
+    /// <summary>Stores an object that is not verified later. Returns false if the server refuses it.</summary>
+    public async Task<bool> TryPutAsync(string key, int length) =>
+        (await SendAsync(HttpMethod.Put, $"/{Bucket}/{key}", Bytes.Random(Interlocked.Increment(ref _seed), length))).Status
+        == HttpStatusCode.OK;
+
     /// <summary>Turns Object Lock on for the bucket, and stores an object in compliance mode.</summary>
     public async Task PutLockedAsync(string key, int length)
+    {
+        await EnableLocksAsync();
+        await PutAsync(key, length, CreateLockHeaders());
+    }
+
+    public Task LockAsync(string key)
+    {
+        string terms = $"<Mode>COMPLIANCE</Mode><RetainUntilDate>{DateTime.UtcNow.AddDays(20):s}Z</RetainUntilDate>";
+        return RequireAsync(HttpMethod.Put, $"/{Bucket}/{key}?retention=", Encoding.UTF8.GetBytes($"<Retention>{terms}</Retention>"));
+    }
+
+    public async Task EnableLocksAsync()
     {
         await RequireAsync(
             HttpMethod.Put, $"/{Bucket}?versioning=", [.. "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8]);
         await RequireAsync(
             HttpMethod.Put, $"/{Bucket}?object-lock=",
             [.. "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>"u8]);
-        await PutAsync(key, length, CreateLockHeaders());
     }
+
+    public Task CloseBucketAsync() => RequireAsync(HttpMethod.Delete, $"/{Bucket}?policy=");
 
     public async Task PutBothSizesAsync(string prefix)
     {

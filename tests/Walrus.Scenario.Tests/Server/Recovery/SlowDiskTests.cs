@@ -1,9 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.Server.Tests.Disks;
@@ -94,7 +97,7 @@ public sealed class SlowDiskTests : IAsyncDisposable
     {
         await FoundAndStallAsync();
         int blobs = CountCertifiedBlobs();
-        NewBlob pack = new(new MemoryBlobSource(new byte[1000]), new StorePlan(StorePurpose.Packing));
+        NewBlob pack = new(new MemoryBlobSource(new byte[1000]), new StorePlan(StorePurpose.Packing) { IsMove = true });
 
         Task<Placement[]> storing = Snapshots.StoreAsync(pack, Cancel);
         await Until("the other disks have certified the blob", () => CountCertifiedBlobs() > blobs);
@@ -106,15 +109,109 @@ public sealed class SlowDiskTests : IAsyncDisposable
         Assert.All(_site.Services.GetRequiredService<LocalNodes>().All, node => Assert.NotEmpty(node.Store.ListSlivers(stored)));
     }
 
+    [Fact]
+    public async Task A_lock_leaves_an_older_file_in_its_place_until_the_disk_has_the_copy()
+    {
+        await FoundAsync();
+        await _site.Users.EnableLocksAsync();
+
+        // A file in a compact blob must move to be locked.
+        await _site.Users.Management.SetEncodingAsync(S3Users.Bucket, "compact", Cancel);
+        await _site.Users.PutAsync("will", S3Users.Large);
+
+        await AssertWaitsForDiskAsync(() => _site.Users.LockAsync("will"));
+    }
+
+    [Fact]
+    public async Task A_file_that_is_no_longer_public_stays_in_its_place_until_the_disk_has_the_encrypted_copy()
+    {
+        await _site.RestartAsync();
+        await _site.Users.CreateBucketAsync(isPublic: true);
+        await _site.Services.Job("s3_maintenance").StopAsync(Cancel);
+        await _site.Users.PutAsync("poster", S3Users.Large);
+        await _site.Users.CloseBucketAsync();
+        ObjectMaintenance maintenance = _site.Services.GetRequiredService<ObjectMaintenance>();
+        long bucket = Assert.Single(await maintenance.FindBusyBucketsAsync());
+
+        await AssertWaitsForDiskAsync(() => maintenance.WalkAsync(bucket, Cancel));
+    }
+
+    [Fact]
+    public async Task The_margin_leaves_out_the_disk_as_soon_as_it_lacks_a_blob_and_raises_no_alarm()
+    {
+        await FoundAsync();
+        await _site.Gateway.WaitForAsync("reads survive two disks", static status => status.DiskTolerance!.Reads == 2);
+
+        // After a quiet second, the next change makes the node write its bookmark. Its follower then waits for the disk.
+        await WaitForFullRoundOfCopiesAsync(4);
+        SlowDisk.Hang(DiskCalls.Writes);
+        await _site.Users.PutAsync("meanwhile", S3Users.Large);
+
+        NetworkStatusBody reduced =
+            await _site.Gateway.WaitForAsync("reads survive one disk", static status => status.DiskTolerance!.Reads == 1);
+        Assert.All(reduced.Nodes, static node => Assert.Equal((NodeStatusBody.Up, null), (node.State, node.Problems)));
+
+        // The margin has not waited for the follower's call to time out.
+        Assert.All(_site.Services.GetRequiredService<LocalNodes>().All, static node => Assert.Null(node.FollowingFailure));
+        SlowDisk.Resume();
+        await _site.Gateway.WaitForAsync("the disk has caught up", static status => status.DiskTolerance!.Reads == 2);
+    }
+
+    [Fact]
+    public async Task An_upload_to_a_full_server_waits_for_the_snapshot_that_frees_the_space_of_deleted_objects()
+    {
+        const int Length = 1_000_000;
+        await _site.RestartAsync("--capacity", "16MiB");
+        await _site.Users.CreateBucketAsync();
+        await _site.Services.Job("s3_maintenance").StopAsync(Cancel);
+        int count = 0;
+        while (await _site.Users.TryPutAsync($"{count}", Length))
+            count++;
+        await Snapshots.TakeAsync(Cancel);
+        for (int number = 0; number < count / 2; number++)
+            await _site.Users.DeleteAsync($"{number}");
+
+        await AssertWaitsForDiskAsync(() => _site.Users.PutAsync("next", Length));
+    }
+
+    /// <summary>Stalls the disk, and checks that the work goes on only when the disk has the first blob that the work stores.</summary>
+    private async Task AssertWaitsForDiskAsync(Func<Task> start)
+    {
+        await _site.Services.WaitForCopiesAsync(4);
+        ulong position = _site.Ledger.Read(static machine => machine.NextEventPosition);
+        SlowDisk.Hang(DiskCalls.Writes);
+
+        Task work = start();
+        await Until("the other disks have certified a blob", () => _site.Ledger.ListCertified(position, ulong.MaxValue).Any());
+
+        // This takes longer than the rest of the work would.
+        await WaitForFullRoundOfCopiesAsync(3);
+        Assert.False(work.IsCompleted, $"The work has not waited for the disk. {work.Exception}");
+        SlowDisk.Resume();
+        await work;
+        await _site.Users.VerifyAsync();
+    }
+
+    private async Task WaitForFullRoundOfCopiesAsync(int copies)
+    {
+        await _site.Services.WaitForCopiesAsync(copies);
+        await _site.Services.WaitForCopiesAsync(copies);
+    }
+
     private int CountCertifiedBlobs() => _site.Ledger.Read(static machine => machine.CertifiedBlobs(after: (BlobId?)null, 1000).Count);
 
     private Task<SnapshotState> ReadStateAsync() =>
         _site.Services.GetRequiredService<CatalogDatabase>().QueryAsync(SnapshotState.ReadAsync);
 
-    private async Task FoundAndStallAsync()
+    private async Task FoundAsync()
     {
         await _site.FoundAsync();
         await _site.Services.Job("s3_maintenance").StopAsync(Cancel);
+    }
+
+    private async Task FoundAndStallAsync()
+    {
+        await FoundAsync();
         await Snapshots.TakeAsync(Cancel);
         await _site.Users.PutBothSizesAsync("before");
         await _site.WaitForAsync("every disk has the keys", static recovery => recovery.KeyShares == 4);
