@@ -1,9 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
+using Walrus.Client.StorageNodes;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
+using Walrus.Node.Services;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
@@ -147,12 +149,11 @@ public sealed class SlowDiskTests : IAsyncDisposable
         SlowDisk.Hang(DiskCalls.Writes);
         await _site.Users.PutAsync("meanwhile", S3Users.Large);
 
+        NodeHealth[] reports = await Task.WhenAll(_site.Services.GetRequiredService<LocalNodes>().All.Select(ReportHealthAsync));
+        Assert.Single(reports, static report => report.EventProgress.Pending > 0);
         NetworkStatusBody reduced =
             await _site.Gateway.WaitForAsync("reads survive one disk", static status => status.DiskTolerance!.Reads == 1);
         Assert.All(reduced.Nodes, static node => Assert.Equal((NodeStatusBody.Up, null), (node.State, node.Problems)));
-
-        // The margin has not waited for the follower's call to time out.
-        Assert.All(_site.Services.GetRequiredService<LocalNodes>().All, static node => Assert.Null(node.FollowingFailure));
         SlowDisk.Resume();
         await _site.Gateway.WaitForAsync("the disk has caught up", static status => status.DiskTolerance!.Reads == 2);
     }
@@ -197,6 +198,10 @@ public sealed class SlowDiskTests : IAsyncDisposable
         await _site.Services.WaitForCopiesAsync(copies);
         await _site.Services.WaitForCopiesAsync(copies);
     }
+
+    private Task<NodeHealth> ReportHealthAsync(LocalNode node) =>
+        new NodeHealthReporter(node, _site.Ledger, _site.Services.GetRequiredService<IGrainFactory>(), TimeProvider.System)
+            .ReportAsync(detailed: false).AsTask();
 
     private int CountCertifiedBlobs() => _site.Ledger.Read(static machine => machine.CertifiedBlobs(after: (BlobId?)null, 1000).Count);
 
