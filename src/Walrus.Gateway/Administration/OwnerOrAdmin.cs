@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
-using Walrus.Gateway.Http;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Gateway.Administration;

@@ -109,8 +109,8 @@ internal static class OptionTable
         "journal", OneOf(StorageKind.Local, StorageKind.Postgres, StorageKind.Azure, StorageKind.Memory),
         "local; postgres with a cluster secret",
         "where the ledger's journal is kept; postgres uses ConnectionStrings:walrusdb, azure ConnectionStrings:blobs");
-    public static readonly TypedOption<Cloud.PostgresAuth?> PostgresAuth = Optional(
-        "postgres-auth", OneOf(Cloud.PostgresAuth.Password, Cloud.PostgresAuth.Entra), "password",
+    public static readonly TypedOption<PostgresAuth?> PostgresAuth = Optional(
+        "postgres-auth", OneOf(Options.PostgresAuth.Password, Options.PostgresAuth.Entra), "password",
         "how to sign in to PostgreSQL; entra uses Microsoft Entra tokens for connection strings without a password");
     public static readonly TypedOption<string?> LedgerFolder = Optional(
         "ledger-folder", FilePath, "<data>/ledger", "folder of a local journal; the processes of a cluster on one machine share it");

@@ -148,8 +148,8 @@ public sealed class ServerProcess : IAsyncDisposable
 
     private async Task OpenAsync(TimeProvider time, StartPlan start, CancellationToken cancellationToken)
     {
-        if (_options is { Data: { } data, Journal: not StorageKind.Memory })
-            History = data.History with { LastRestore = start.LastRestore };
+        if (_options is { Data: { } folder, Journal: not StorageKind.Memory })
+            History = folder.History with { LastRestore = start.LastRestore };
         Genesis genesis = await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken);
         if (_follower is not null)
             await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);

@@ -3,7 +3,6 @@ using Walrus.Grains.Health;
 using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Outlook;
-using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery.Copies;

@@ -12,7 +12,6 @@ using Walrus.Dashboard.SignIn;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Gateway;
-using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Process;

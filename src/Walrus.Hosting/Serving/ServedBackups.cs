@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.Files;
 using Walrus.Hosting.Backups;
-using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Recovery.Keys;

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Orleans.Providers;
 using Orleans.Storage;
+using Walrus.Hosting.Silos;
 
 [assembly: RegisterProvider(SqliteGrainStorageProvider.ProviderType, "GrainStorage", "Silo", typeof(SqliteGrainStorageProvider))]
 

@@ -29,7 +29,7 @@ internal sealed record StartEvidence(string Place, string RecoveryCommand, DateT
     /// <summary>Whether the committee orders the ledger, so that other operators can supply the blocks that it lacks.</summary>
     public bool CommitteeOrders { get; init; }
 
-    /// <inheritdoc cref="Backups.Takeover.OpensSlivers"/>
+    /// <inheritdoc cref="Takeover.OpensSlivers"/>
     public bool OpensSlivers { get; init; }
 
     /// <summary>The ledger's network, or null if the ledger is empty or has not been compared.</summary>

@@ -1,7 +1,7 @@
 using Walrus.Ledger.Stores;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
-using StateFolder = Walrus.Hosting.Process.StateFolder;
+using StateFolder = Walrus.Hosting.Stores.StateFolder;
 
 namespace Walrus.Server.Tests.Disks;
 
