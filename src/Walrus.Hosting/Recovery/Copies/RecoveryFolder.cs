@@ -1,6 +1,5 @@
 using System.Globalization;
 using Walrus.Core.Files;
-using Walrus.Hosting.Files;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Storage;

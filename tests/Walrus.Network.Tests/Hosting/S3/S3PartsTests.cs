@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.Founding;
-using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 

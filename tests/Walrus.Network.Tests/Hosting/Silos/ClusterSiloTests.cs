@@ -6,7 +6,6 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
-using Walrus.Hosting.Silos;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Tests;

@@ -3,7 +3,6 @@ using Walrus.Client.Json;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Hardware;
-using Walrus.Hosting.Process;
 using Walrus.Server.Tests.Recovery;
 
 namespace Walrus.Server.Tests.Disks;
