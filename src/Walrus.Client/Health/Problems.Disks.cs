@@ -45,7 +45,7 @@ internal static partial class Problems
     {
         Title = new("{disk} takes no writes", "{disk} stopped taking writes"),
         Cause = "Writes to a disk, or its syncs, fail. It still serves reads.",
-        Remedy = "Repair, replace or empty the disk. It still serves reads.",
+        Remedy = "Repair, replace or empty the disk. It still serves reads, but gets no share of new data.",
         Manual = "run/disks.md#when-a-disk-fills-up-or-fails",
         Reporter = "with `--disks`",
         IsDiskState = true,

@@ -43,7 +43,8 @@ internal static partial class Problems
     {
         Title = new("Clients are probing too many blobs", "Clients were probing too many blobs"),
         Cause = "Clients probe too many blobs, so publishing may reuse lost packs.",
-        Remedy = "Limit `/v1/holdings` at your proxy. Until then, publishing may reuse packs that are lost.",
+        Remedy = "Limit `/v1/holdings` at your proxy. No stored blob is affected, but until then a new publication may reuse a pack "
+            + "without checking it.",
         Reporter = "gateway",
         Grace = TimeSpan.FromSeconds(30),
     };

@@ -34,7 +34,7 @@ internal static partial class Problems
     {
         Title = new("The keeper is running out of gas", "The keeper was running out of gas"),
         Cause = "The keeper's account on the chain pays for fewer than 10 transactions.",
-        Remedy = "Fund the keeper's account on the chain.",
+        Remedy = "Fund the keeper's account on the chain. Without gas it stops serving orders and endowments, whose blobs then expire.",
         Reporter = "gateway",
     };
 
@@ -43,7 +43,7 @@ internal static partial class Problems
         Title = new("The rate of an endowment does not cover the gas", "The rate of an endowment did not cover the gas"),
         Cause = "An endowment's rate does not cover today's gas. "
             + "Its [credit](../run/keeper.md#when-gas-is-expensive) ends within one longest lifetime, with money left.",
-        Remedy = "Ask the endowment's owner to raise its rate before its credit ends. Only that endowment's blob is affected.",
+        Remedy = "Ask the endowment's owner to raise its rate. Otherwise, that endowment's blob expires when its credit ends.",
         Reporter = "gateway",
     };
 
@@ -51,7 +51,7 @@ internal static partial class Problems
     {
         Title = new("The keeper cannot read its chain", "The keeper could not read its chain"),
         Cause = "The [keeper](../run/keeper.md) cannot read its chain, or finds no escrow of this network there.",
-        Remedy = "Check `--evm-chain` and `--evm-escrow`. The log names the cause.",
+        Remedy = "Check `--evm-chain` and `--evm-escrow`. The log names the cause. If this lasts, the blobs of endowments expire.",
         Reporter = "gateway",
         After = "3 × `--evm-timeout`",
     };
@@ -68,7 +68,7 @@ internal static partial class Problems
     {
         Title = new("The light client is about to freeze", "The light client was about to freeze"),
         Cause = "Less than a third of the trusting period is left.",
-        Remedy = "Solve the keeper's other problems now, because freezing is final.",
+        Remedy = "Solve the keeper's other problems now. Freezing is final, and the blobs of endowments are not renewed after it.",
         Reporter = "gateway",
     };
 
@@ -79,5 +79,6 @@ internal static partial class Problems
         Remedy = "Run `walrus evm deploy`. Payers must take their refunds, and owners must move their endowments before their blobs "
             + "expire.",
         Reporter = "gateway",
+        Replaces = LightClientExpiring,
     };
 }

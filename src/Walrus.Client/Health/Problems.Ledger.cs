@@ -69,7 +69,7 @@ internal static partial class Problems
     {
         Title = new("The ledger's events or snapshots cannot be written", "The ledger's events or snapshots could not be written"),
         Cause = "Events or snapshots cannot be written, so events go missing or a rebuild takes longer.",
-        Remedy = "Check the disk of the data folder, and restart.",
+        Remedy = "Check the disk of the data folder, and restart. Blobs and the journal are not affected.",
         IsLogged = false,
     };
 
@@ -125,7 +125,8 @@ internal static partial class Problems
     {
         Title = new("A member of the committee has voted twice", "A member of the committee voted twice"),
         Cause = "A member signed two conflicting votes in this epoch or the last.",
-        Remedy = "Tell the member's operator that two processes may share its key. `GET /v1/ledger/consensus` has the evidence.",
+        Remedy = "Tell the member's operator that two processes may share its key. `GET /v1/ledger/consensus` has the evidence. The "
+            + "ledger tolerates this from less than a third of the shards.",
     };
 
     public static readonly ProblemKind FeesHigh = new("fees_high", Risk.FailsRequests)

@@ -59,7 +59,8 @@ internal static partial class Problems
     {
         Title = new("The server has too few nodes to store", "The server had too few nodes to store"),
         Cause = "The process reaches too few nodes to store. A node that is cut off reports this.",
-        Remedy = "Start the nodes that the log names, or repair the network to them. Uploads fail until then.",
+        Remedy = "Start the nodes that the log names, or repair the network to them. Until then, uploads fail and stored data has fewer "
+            + "spare nodes.",
         Grace = TwoProbes,
         Basis = Basis.Committee,
         IsJudgedByOverview = true,
@@ -69,12 +70,14 @@ internal static partial class Problems
     {
         Title = new("The server has too few nodes to read", "The server had too few nodes to read"),
         Cause = "The process reaches too few nodes to read.",
-        Remedy = "Start the nodes that the log names, or repair the network to them. Reads and uploads fail until then.",
+        Remedy = "Start the nodes that the log names, or repair the network to them. Reads and uploads fail until then, and data is lost "
+            + "if they never return.",
         Reporter = "gateway, S3, dashboard",
         Stops = ListenerRoles.Gateway | ListenerRoles.S3,
         Grace = TwoProbes,
         Basis = Basis.Committee,
         IsJudgedByOverview = true,
+        Replaces = NoQuorum,
     };
 
     public static readonly ProblemKind ChallengeMissed = new("challenge_missed", Risk.None)
@@ -82,7 +85,8 @@ internal static partial class Problems
         Title = new("A storage challenge has been missed", "A storage challenge was missed"),
         Cause = "The storage challenge of this epoch or the last was not held: too few nodes took part in time, or the epoch is too short "
             + "for the sampled blobs. Nothing was proven, and no node loses its reward.",
-        Remedy = "Check that all nodes run, and check their load and their clocks. This ends with the next challenge.",
+        Remedy = "Check that all nodes run, and check their load and their clocks. Nothing was proven, and nothing is lost. This ends "
+            + "with the next challenge.",
         Basis = Basis.Ledger,
         IsJudgedByOverview = true,
     };
@@ -123,7 +127,8 @@ internal static partial class Problems
         Title = new("The network runs on outdated rules", "The network ran on outdated rules"),
         Cause = "The network has not adopted the feature `OpenNetwork`, or over two thirds of the shards run release 1.2 and it lacks the "
             + "rules of that release. Only production networks with several operators, or whose committee orders, report this.",
-        Remedy = "Vote for the new rules, as `walrus status` says.",
+        Remedy = "Vote for the new rules, as `walrus status` says. Until then, the network lacks some of its defenses against dishonest "
+            + "operators.",
         Manual = "run/governance.md#adopt-the-rules-for-an-open-network",
 
         // A starting node responds shortly before its cluster knows about it.

@@ -27,7 +27,8 @@ internal static partial class Problems
         Title = new("{node} is refusing uploads", "{node} was refusing uploads"),
         Cause = "The disk is full, or the last write failed because it is read-only or broken. "
             + "[In Azure](../run/azure.md#the-index): a write failed, the index is being rebuilt, or another process has the store.",
-        Remedy = "Free some space on the node's disk. If the disk is broken, replace the disk or the node.",
+        Remedy = "Free some space on the node's disk. If the disk is broken, replace the disk or the node. It gets no share of new data "
+            + "until then.",
         Manual = "run/cluster.md#replace-a-dead-node",
         Reporter = "node",
         Hinders = NodeDuties.Uploads,
@@ -46,7 +47,7 @@ internal static partial class Problems
 
     public static readonly ProblemKind NodeRebuilding = new("node_rebuilding", Risk.WeakensProtection)
     {
-        Title = new("{node} has lost data", "{node} lost data, and rebuilt it"),
+        Title = new("{node} must rebuild its share of the data", "{node} lost data, and rebuilt it"),
         Cause = "The node has lost data, and has not rebuilt it yet. With `--disks`, this includes a node that waits to get shards back.",
         Remedy = "Replace the disk if it has failed, and keep the others in service while the node rebuilds from them. "
             + "`walrus status` shows the progress.",
@@ -131,7 +132,8 @@ internal static partial class Problems
     {
         Title = new("{node} has no WAL for its transactions", "{node} had no WAL for its transactions"),
         Cause = "The node's account is empty, so it cannot send transactions.",
-        Remedy = "Send 1 WAL to the node's account. The log has the command.",
+        Remedy = "Send 1 WAL to the node's account. The log has the command. Until then, the node cannot prove its data, and may lose "
+            + "its shards.",
         Reporter = "node",
         Basis = Basis.Ledger,
     };
@@ -148,7 +150,8 @@ internal static partial class Problems
     {
         Title = new("{node} has an outdated address on the ledger", "{node} had an outdated address on the ledger"),
         Cause = "The ledger has another URL or network key for the node, and does not accept the change. The node keeps trying.",
-        Remedy = "Find out with `walrus status` why the ledger has stopped. The node keeps trying to change its address.",
+        Remedy = "Find out with `walrus status` why the ledger has stopped. The node keeps trying to change its address, and others may "
+            + "not reach it until then.",
         Reporter = "node",
     };
 }

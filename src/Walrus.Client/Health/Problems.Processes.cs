@@ -7,7 +7,7 @@ internal static partial class Problems
     {
         Title = new("The clock is wrong", "The clock was wrong"),
         Cause = "The machine's clock has jumped, or disagrees with other machines or the ledger.",
-        Remedy = "Correct the machine's clock with NTP. Storage and locks expire by it.",
+        Remedy = "Correct the machine's clock with NTP. If it stays ahead for six hours, locks and old versions end early.",
         IsLogged = false,
     };
 
@@ -15,7 +15,8 @@ internal static partial class Problems
     {
         Title = new("A background job is failing", "A background job was failing"),
         Cause = "A background job keeps failing.",
-        Remedy = "Fix the cause that the log names. `walrus status --jobs` shows the job, which keeps trying.",
+        Remedy = "Fix the cause that the log names. `walrus status --jobs` shows the job, which keeps trying. Some jobs repair or renew "
+            + "data.",
         Grace = TimeSpan.FromMinutes(1),
     };
 
@@ -71,6 +72,14 @@ internal static partial class Problems
         Remedy = "Raise `max_connections`, or lower `Maximum Pool Size`.",
     };
 
+    public static readonly ProblemKind CertificateExpiring = new("certificate_expiring", Risk.None)
+    {
+        Title = new("The TLS certificate is about to expire", "The TLS certificate was about to expire"),
+        Cause = "Less than 14 days and less than a sixth of its lifetime are left.",
+        Remedy = "Renew the certificate, and check the tool that should have done so.",
+        Reporter = "gateway, S3, dashboard",
+    };
+
     public static readonly ProblemKind CertificateExpired = new("certificate_expired", Risk.FailsRequests)
     {
         Title = new("The TLS certificate has expired", "The TLS certificate had expired"),
@@ -78,14 +87,7 @@ internal static partial class Problems
         Remedy = "Renew the certificate.",
         Manual = "run/security.md#renew-the-certificate",
         Reporter = "gateway, S3, dashboard",
-    };
-
-    public static readonly ProblemKind CertificateExpiring = new("certificate_expiring", Risk.None)
-    {
-        Title = new("The TLS certificate is about to expire", "The TLS certificate was about to expire"),
-        Cause = "Less than 14 days and less than a sixth of its lifetime are left.",
-        Remedy = "Renew the certificate, and check the tool that should have done so.",
-        Reporter = "gateway, S3, dashboard",
+        Replaces = CertificateExpiring,
     };
 
     public static readonly ProblemKind CertificateReloadFailed = new("certificate_reload_failed", Risk.None)

@@ -35,7 +35,8 @@ internal static partial class Problems
     {
         Title = new("S3's account gets no refills", "S3's account got no refills"),
         Cause = "The treasury's key file is damaged or unreadable, so the account gets no [refills](../run/spending.md#refills-for-s3).",
-        Remedy = "Restore the treasury's key file, or set `--s3-refill 0` and fund the account yourself. Then restart.",
+        Remedy = "Restore the treasury's key file, or set `--s3-refill 0` and fund the account yourself. Then restart. Objects expire "
+            + "once the account is empty.",
         Reporter = "S3",
     };
 
@@ -60,7 +61,8 @@ internal static partial class Problems
     {
         Title = new("S3's database is unavailable", "S3's database was unavailable"),
         Cause = "S3's database is unreachable, belongs to another `buckets.key`, or was written by a newer release.",
-        Remedy = "Check the database and its connection string. It holds the objects' names, and the newest small objects.",
+        Remedy = "Check the database and its connection string. Nothing is lost if it comes back, but only it has the newest objects' "
+            + "names.",
         Reporter = "S3",
 
         // A full disk still serves reads, so only a failed read takes S3 out of service.

@@ -21,15 +21,19 @@ internal sealed class ClusterIncidents
         ];
         _reported = reported.ToLookup(KeyOf);
         Restarts = Array.FindAll(reported, IsRestart);
-        Causes =
+        IncidentBody[] causes =
         [
             .. from incident in IncidentTimeline.Of(processes).WithoutReasons().Reverse()
                where IsWorthTelling(incident)
                select incident with { Processes = incident.Processes ?? [processes[0].Name] },
         ];
+        IEnumerable<IncidentBody> ongoing = causes.Where(static incident => incident.IsOngoing());
+        IEnumerable<IncidentBody> dangers =
+            reported.Where(static incident => incident.IsOngoing() && incident.GetKind().Risk == Risk.LosesData);
+        Causes = [.. causes, .. dangers.ExceptBy(ongoing.Select(KeyOf), KeyOf)];
     }
 
-    /// <summary>The incidents that do not follow from another.</summary>
+    /// <summary>The incidents that do not follow from another, and those that put data in danger whatever their cause.</summary>
     public IncidentBody[] Causes { get; }
 
     private IncidentBody[] Restarts { get; }
@@ -44,6 +48,14 @@ internal sealed class ClusterIncidents
 
     /// <summary>Returns whether any process still has the incident, even if only as the consequence of another.</summary>
     public bool IsOngoing(NoticeBody notice) => _reported[notice.Key].Any(static incident => incident.IsOngoing());
+
+    /// <summary>Returns whether a problem may be absent only because a worse one has replaced it, or its check must wait.</summary>
+    public bool MayBeHidden(ProblemKind kind) => _reported.SelectMany(static same => same).Any(other =>
+        other.IsOngoing() && (other.GetKind().Replaces == kind || (other.GetKind() == Problems.CatchingUp && kind.Basis != Basis.Process)));
+
+    /// <summary>Returns whether this is a restore after which the server has started only once.</summary>
+    public bool IsNewRestore(IncidentBody incident) =>
+        incident.GetKind() == Problems.Restored && !Restarts.Any(restart => restart.StartMs > incident.StartMs);
 
     /// <summary>Returns the incident as it has ended, or null if no process that responds has seen its end.</summary>
     public IncidentBody? FindEnd(NoticeBody notice) =>

@@ -41,6 +41,13 @@ internal sealed class NoticeBook
     public void End(NoticeBody notice, IncidentBody last, bool isAbandoned) =>
         Merge([notice with { Order = NextOrder, Last = last with { Problem = notice.First.Problem }, IsAbandoned = isAbandoned }]);
 
+    /// <summary>Closes a notice without a message, and begins one for the worse state that its incident has reached.</summary>
+    public void Replace(NoticeBody notice, IncidentBody worse)
+    {
+        Merge([notice with { Order = NextOrder, Last = notice.First, Sent = 2 }]);
+        Begin(notice.Key, worse);
+    }
+
     public void NoteSent(IEnumerable<NoticeBody> sent) => Merge(sent.Select(static notice => notice with { Sent = notice.Sent + 1 }));
 
     /// <summary>Returns the notices of the next message, or none if nothing is due.</summary>

@@ -38,13 +38,18 @@ internal sealed class NoticeRules(NoticeBook book, NoticeTimes times)
     private static bool IsSameEvent(IncidentBody known, IncidentBody seen) =>
         known.Problem == seen.Problem && known.StartMs <= seen.EndMs + SlackMs && seen.StartMs <= known.EndMs + SlackMs;
 
+    private static bool IsDiskGone(IncidentBody incident) =>
+        incident.GetKind() == Problems.DiskFailed || incident.GetKind() == Problems.DiskMissing;
+
     private void NoteEvents(ClusterIncidents incidents, ulong nowMs, bool isHistory)
     {
         foreach (IncidentBody incident in incidents.Causes.Where(static incident => Problems.Get(incident.Problem).IsEvent))
         {
-            bool isRecent = incident.EndMs + RecentMs >= nowMs;
+            // A restore may be hours older than the start, and a rebuilt data folder has no book, as if the URL were new.
+            bool isNewRestore = _lastLook is null && incidents.IsNewRestore(incident);
+            bool isRecent = isNewRestore || incident.EndMs + RecentMs >= nowMs;
             if (isRecent && !book.Notices.Any(notice => IsSameEvent(notice.First, incident)))
-                book.Begin(incidents.KeyOf(incident), incident, isHistory: isHistory);
+                book.Begin(incidents.KeyOf(incident), incident, isHistory: isHistory && !isNewRestore);
         }
     }
 
@@ -56,8 +61,13 @@ internal sealed class NoticeRules(NoticeBook book, NoticeTimes times)
         foreach (IncidentBody incident in incidents.Causes.Where(static incident => incident.IsOngoing()))
         {
             string key = incidents.KeyOf(incident);
-            if (book.Notices.Any(notice => notice.Key == key && notice.IsOpen()))
+            if (Array.Find(book.Notices, notice => notice.Key == key && notice.IsOpen()) is { } open)
+            {
+                if (IsDiskGone(incident) && !IsDiskGone(open.First))
+                    book.Replace(open, incident);
                 continue;
+            }
+
             Presence before = _presences.GetValueOrDefault(key) ?? new(TimeSpan.Zero, now);
             TimeSpan total = before.SeenAt == _lastLook ? before.Total + (now - before.SeenAt) : before.Total;
             _presences[key] = new Presence(total, now);
@@ -74,8 +84,11 @@ internal sealed class NoticeRules(NoticeBook book, NoticeTimes times)
     private void NoteEnds(ClusterIncidents incidents, TimeSpan now, ulong nowMs)
     {
         Dictionary<(string, ulong?), TimeSpan> absences = [];
-        foreach (NoticeBody notice in book.Notices.Where(notice => notice.IsOpen() && !incidents.IsOngoing(notice)))
+        foreach (NoticeBody notice in book.Notices.Where(static notice => notice.IsOpen()))
         {
+            if (incidents.IsOngoing(notice) || incidents.MayBeHidden(notice.First.GetKind()))
+                continue;
+
             // A later end starts the wait again, because the incident has come and gone between two looks.
             IncidentBody? end = incidents.FindEnd(notice);
             TimeSpan since = _absences.GetValueOrDefault((notice.Id, end?.EndMs), now);

@@ -42,6 +42,57 @@ public sealed class NoticeTests
     }
 
     [Fact]
+    public void A_consequence_that_puts_data_in_danger_gets_a_message_of_its_own()
+    {
+        IncidentBody down = Down("node-1");
+        Pass(Hour, down);
+
+        Pass(Minute, down, Begin(Problems.CompactAtRisk.Name, subject: null));
+
+        Assert.Equal(["weakens_protection", "loses_data"], _received.Select(static message => message.Risk));
+    }
+
+    [Fact]
+    public void A_disk_that_gets_worse_sends_one_more_message_and_one_end()
+    {
+        IncidentBody readOnly = Begin(Problems.DiskReadOnly.Name, "disk-2") with { Nodes = ["node-1"] };
+        Pass(Minute, readOnly);
+        Pass(Minute, readOnly with { Problem = Problems.DiskFailed.Name });
+        Pass(Minute, readOnly with { Problem = Problems.DiskMissing.Name });
+        Pass(Minute);
+
+        Assert.Equal(
+            [("disk_read_only", "began"), ("disk_failed", "began"), ("disk_failed", "ended")],
+            _received.Select(static message => (message.Problem, message.Event)));
+    }
+
+    [Fact]
+    public void A_restore_is_told_although_it_is_old_and_the_data_folder_is_new()
+    {
+        _log.Add(Begin(Problems.Restored.Name, subject: null) with { EndMs = NowMs });
+        _now += TimeSpan.FromHours(3);
+
+        _rules.SkipHistory(See(), NowMs);
+        Pass(Minute);
+
+        Assert.Equal("restored", Assert.Single(_received).Problem);
+    }
+
+    [Theory]
+    [InlineData("certificate_expiring", "certificate_expired")]
+    [InlineData("no_quorum", "cut_off")]
+    [InlineData("running_out", "catching_up")]
+    public void A_problem_is_not_called_resolved_while_another_hides_it(string first, string second)
+    {
+        Pass(Minute, Begin(first, subject: null));
+        Pass(Hour, Begin(second, subject: null));
+        Assert.Equal(["began", "began"], _received.Select(static message => message.Event));
+
+        Pass(Minute);
+        Assert.Equal(["began", "began", "ended", "ended"], _received.Select(static message => message.Event));
+    }
+
+    [Fact]
     public void A_problem_of_a_few_seconds_sends_nothing()
     {
         Pass(10, Down("node-1"));
