@@ -21,6 +21,11 @@ internal static class LongRows
     /// <summary>Returns the bytes that writing a version's row again takes, or 0 if the row is ordinary.</summary>
     public static long SizeOfChange(StoredObject version) => SizeOfHiding(version) > 0 ? RowSize.Of(version) : 0;
 
+    /// <summary>Returns the bytes that a key's new version takes now, and when it is deleted.</summary>
+    public static VersionSize SizeOfAdding(KeyState state, StoredObject version) => state.Bucket.Settings.Versioning == Versioning.Off
+        ? new VersionSize(RowSize.Of(version), Hidden: 0, ToHide: 0)
+        : new VersionSize(RowSize.Of(version), SizeOfHiding(state.Current), SizeOfHiding(version));
+
     /// <summary>Adds up <see cref="SizeOfHiding"/> for the newest objects, as far as their buckets are versioned.</summary>
     public static async Task<long> MeasureAsync(SqlSession db)
     {
@@ -39,3 +44,9 @@ internal static class LongRows
         return total;
     }
 }
+
+/// <summary>The bytes that a new version takes in the catalog.</summary>
+/// <param name="Row">The size of its own row.</param>
+/// <param name="Hidden">What hiding the previous version writes, if that version's row is long.</param>
+/// <param name="ToHide">What hiding the new version will write, if its row is long.</param>
+internal readonly record struct VersionSize(long Row, long Hidden, long ToHide);

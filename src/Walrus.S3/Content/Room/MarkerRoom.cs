@@ -30,9 +30,9 @@ internal sealed class MarkerRoom : IDisposable
     {
         if (state.Bucket.Settings.Versioning == Versioning.Off)
             return true;
-        if (state.Current is { } current)
+        if (state.Current is not null)
         {
-            TakeRoomToHide(state.Bucket, current);
+            TakeRoomToHide(state);
             return true;
         }
 
@@ -54,10 +54,10 @@ internal sealed class MarkerRoom : IDisposable
         _unused = 0;
     }
 
-    private void TakeRoomToHide(Bucket bucket, StoredObject current)
+    private void TakeRoomToHide(KeyState state)
     {
-        long bytes = LongRows.SizeOfHiding(current);
-        bool freesVersion = bucket.Settings.Versioning == Versioning.Suspended && current.Summary.Version is null;
+        long bytes = LongRows.SizeOfHiding(state.Current);
+        bool freesVersion = state.Bucket.Settings.Versioning == Versioning.Suspended && state.Current is { Summary.Version: null };
         if (!freesVersion)
             _budget.AdmitLongRow(bytes, _isRoot);
         _budget.SetAsideForHiding(-bytes);

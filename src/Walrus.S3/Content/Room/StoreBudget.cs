@@ -221,16 +221,12 @@ internal sealed class StoreBudget(
     /// Counts a new version's row if it is much larger than the average that its upload was admitted with. In a versioned bucket, also sets
     /// aside the room for its deletion, and counts the row of the version that it hides.
     /// </summary>
-    public void CountVersion(KeyState state, StoredObject version)
+    public void CountVersion(VersionSize size)
     {
-        long bytes = RowSize.Of(version);
-        (long hidden, long toHide) = state.Bucket.Settings.Versioning == Versioning.Off
-            ? (0, 0)
-            : (LongRows.SizeOfHiding(state.Current), LongRows.SizeOfHiding(version));
         lock (_lock)
         {
-            _addedRows.Add(Math.Max(bytes - 2 * OrdinaryEntryBytes, 0) + hidden);
-            _bytesToHide = Math.Max(_bytesToHide - hidden, 0) + toHide;
+            _addedRows.Add(Math.Max(size.Row - 2 * OrdinaryEntryBytes, 0) + size.Hidden);
+            _bytesToHide = Math.Max(_bytesToHide - size.Hidden, 0) + size.ToHide;
         }
     }
 

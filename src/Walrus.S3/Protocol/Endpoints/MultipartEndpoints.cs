@@ -155,7 +155,7 @@ internal sealed class MultipartEndpoints(
         Conditions.RequireForWrite(request, current?.Summary);
         await db.DeleteUploadAsync(upload.Id, kept: assembled.Parts);
         ObjectSummary created = await db.PutObjectAsync(state, assembled);
-        room.CountVersion(state, assembled);
+        room.CountVersion(LongRows.SizeOfAdding(state, assembled));
         db.Events.AddCreation(state.Bucket, EventNames.CompleteUpload, created, assembled.Headers, request.EventOrigin);
         return created;
     }

@@ -134,7 +134,7 @@ internal sealed class WriteEndpoints(
         RequireReplaceable(request, state.Bucket, state.Current, stored.Summary.Size);
         await BucketSettingEndpoints.RequireUsersAsync(db, attributes.Acl, state.Bucket.Owner, attributes.Owner);
         ObjectSummary created = await db.PutObjectAsync(state, stored);
-        budget.CountVersion(state, stored);
+        budget.CountVersion(LongRows.SizeOfAdding(state, stored));
         string eventName = request switch
         {
             { Source: not null } => EventNames.Copy,
