@@ -170,12 +170,7 @@ public sealed partial class BlobRebuilder(
         if (failure is not BlobUnavailableException unavailable)
             return failure is InconsistencyNotCertifiedException;
 
-        HashSet<Uri> silent =
-        [
-            .. from error in unavailable.Failures
-               where error is NodeUnreachableException or StorageNodeRefusedException { IsTransient: true }
-               select error.Node,
-        ];
+        HashSet<Uri> silent = [.. unavailable.Failures.Where(MayPass).Select(static error => error.Node)];
         CommitteeSnapshot committee = committees.Current;
         int responding = committee.Members.Where(member => !silent.Contains(member.Url)).Sum(static member => member.Weight);
         return responding >= committee.Parameters.PrimarySymbols && !HeldRead.Explains(unavailable);
@@ -183,11 +178,19 @@ public sealed partial class BlobRebuilder(
 
     /// <summary>
     /// Returns whether a node may stop trying to rebuild a blob, because it is lost and nothing needs it. A blob that can be read is always
-    /// rebuilt, because a storage challenge may ask for it.
+    /// rebuilt, because a storage challenge may ask for it. A node that did not answer may still have the missing columns.
     /// </summary>
-    internal async Task<bool> MayGiveUpAsync(LocalNode node, BlobUnavailableException failure, Epoch restored) =>
-        (AreColumnsLost(failure.BlobId, failure) || ShowsLoss(failure, restored, node))
-        && !await Needed.IncludeAsync(failure.BlobId, CancellationToken.None);
+    internal async Task<bool> MayGiveUpAsync(LocalNode node, BlobUnavailableException failure, Epoch restored)
+    {
+        bool isLost = ShowsLoss(failure, restored, node) || (AreColumnsLost(failure.BlobId, failure) && !failure.Failures.Any(MayPass));
+        if (!isLost || await Needed.IncludeAsync(failure.BlobId, CancellationToken.None))
+            return false;
+        Log.GivesUp(logger, node.Name, failure.BlobId, failure.Message);
+        return true;
+    }
+
+    private static bool MayPass(StorageNodeException error) =>
+        error is NodeUnreachableException or StorageNodeRefusedException { IsTransient: true };
 
     private bool HasColumns(BlobId blob) => replica.Read(machine => machine.HasColumns(blob));
 
@@ -340,5 +343,8 @@ public sealed partial class BlobRebuilder(
 
         [LoggerMessage(3, LogLevel.Information, "Node {Node} cannot read blob {Blob} as a whole: {Why}")]
         public static partial void NoMemory(ILogger logger, string node, BlobId blob, string why);
+
+        [LoggerMessage(4, LogLevel.Information, "Node {Node} does not rebuild blob {Blob}, which is lost and no longer needed: {Why}")]
+        public static partial void GivesUp(ILogger logger, string node, BlobId blob, string why);
     }
 }

@@ -1,6 +1,11 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
+using Walrus.Client.Reading;
+using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
+using Walrus.Grains.Epochs;
+using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.S3.Maintenance;
@@ -37,6 +42,22 @@ public sealed class UnneededBlobLossTests : IAsyncDisposable
         NetworkStatusBody status = await WaitUntilRebuiltAsync();
         Assert.Equal(1, status.Encodings!.Compact.Blobs);
         Assert.Equal(Content, await _site.Root.SendAsync(HttpMethod.Get, "/bucket/file"));
+    }
+
+    [Fact]
+    public async Task A_node_does_not_give_up_a_blob_whose_columns_a_silent_node_may_have()
+    {
+        await StartAsync("compact");
+        await ConvertAsync();
+        BlobId emptied = Services.GetRequiredService<LedgerReplica>().Read(static machine =>
+            machine.CertifiedBlobs(after: (BlobId?)null, 100).Single(blob => machine.EncodingOf(blob) == EncodingType.Compact));
+        Uri other = Services.GetRequiredService<CommitteeDirectory>().Current.Members[0].Url;
+
+        Assert.True(await MayGiveUpAsync());
+        Assert.False(await MayGiveUpAsync(new NodeUnreachableException(other, UnreachableKind.Refused, "It is starting.")));
+
+        Task<bool> MayGiveUpAsync(params StorageNodeException[] failures) => Services.GetRequiredService<BlobRebuilder>().MayGiveUpAsync(
+            Services.GetRequiredService<LocalNodes>().All[0], new BlobUnavailableException(emptied, "too few columns", failures), default);
     }
 
     [Fact]
