@@ -73,13 +73,14 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
         async Task<bool> HasSettledAsync()
         {
             Verdict? before = verdict;
+            (BlobId, EncodingType)[] blobs = site.ListCertifiedBlobs();
             NetworkStatusBody status = await site.GetStatusAsync();
 
             // S3 retries a failed task only in its next maintenance round. That round is minutes away, so advance the clock.
             if (isRecovering && status.IsSettled() && status.Has("s3_maintenance_failing"))
                 await site.AdvanceClockAsync(seconds: 60);
             bool hasRecovered = status.IsSettled() && IsHealthy(status) && IsRedundancyGood(status);
-            verdict = new Verdict(status, hasRecovered || !isRecovering ? await InspectAsync(readable) : null);
+            verdict = new Verdict(status, hasRecovered || !isRecovering ? await InspectAsync(readable, blobs) : null);
             if (before is null || before.IsTrue != verdict.IsTrue)
                 changedAt = Stopwatch.GetTimestamp();
             bool isSteady = Stopwatch.GetElapsedTime(changedAt) >= SettlingTime;
@@ -88,11 +89,15 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
         }
     }
 
-    private async Task<Truth> InspectAsync(List<SimulatedDisk> readable)
+    /// <summary>
+    /// Inspects the blobs that were certified before the status was read, and still are. A conversion adds and deletes blobs all the time,
+    /// and the status says nothing about a later blob whose last slivers are on their way.
+    /// </summary>
+    private async Task<Truth> InspectAsync(List<SimulatedDisk> readable, (BlobId, EncodingType)[] blobs)
     {
-        DiskInspection disks = await DiskInspection.RunAsync(readable, site.ListCertifiedBlobs());
+        DiskInspection disks = (await DiskInspection.RunAsync(readable, blobs)).Among(site.ListCertifiedBlobs());
         return new Truth(
-            disks.FindTolerance(site.Layout), site.Listed.Count - readable.Count, disks.CountIncompleteBlobs(site.Layout));
+            disks.FindTolerance(site.Layout), site.Listed.Count - readable.Count, disks.DescribeIncompleteBlobs(site.Layout));
     }
 
     /// <summary>
@@ -122,13 +127,14 @@ internal sealed class Auditor(SimulatedSite site, Workload users, Story story)
     /// <summary>The real state of the disks.</summary>
     /// <param name="Tolerance">The number of disks that could fail without losing a blob.</param>
     /// <param name="LostDisks">The number of the server's disks that cannot be read.</param>
-    /// <param name="IncompleteBlobs">The number of blobs for which at least one node is missing slivers.</param>
-    private sealed record Truth(int Tolerance, int LostDisks, int IncompleteBlobs)
+    /// <param name="IncompleteBlobs">The blobs for which at least one node is missing slivers.</param>
+    private sealed record Truth(int Tolerance, int LostDisks, string[] IncompleteBlobs)
     {
-        public bool IsWhole => LostDisks == 0 && IncompleteBlobs == 0;
+        public bool IsWhole => LostDisks == 0 && IncompleteBlobs is [];
 
         public override string ToString() =>
-            $"Reads really survive {Tolerance}, {LostDisks} disks are lost, and {IncompleteBlobs} blobs are incomplete.";
+            $"Reads really survive {Tolerance}, {LostDisks} disks are lost, and {IncompleteBlobs.Length} blobs are incomplete "
+            + $"({string.Join(", ", IncompleteBlobs.Take(5))}).";
     }
 
     /// <summary>

@@ -35,13 +35,18 @@ internal sealed class DiskInspection
         return tolerance;
     }
 
-    /// <summary>Counts the blobs that are missing from any shard or are incomplete on any node.</summary>
-    public int CountIncompleteBlobs(Layout layout) => _blobs.Count(blob =>
-    {
-        HeldSliver[] held = [.. _disks.SelectMany(disk => disk[blob.Id])];
-        int wholeNodes = held.GroupBy(static sliver => sliver.Node).Count(node => CountShards(node) >= layout.Share);
-        return CountShards(held) < layout.Shards || wholeNodes < layout.Nodes;
-    });
+    /// <summary>Leaves out all blobs but these.</summary>
+    public DiskInspection Among((BlobId Id, EncodingType Encoding)[] blobs) => new(_disks, [.. _blobs.Intersect(blobs)]);
+
+    /// <summary>Describes the blobs that are missing from any shard or are incomplete on any node.</summary>
+    public string[] DescribeIncompleteBlobs(Layout layout) =>
+    [
+        .. from blob in _blobs
+           let held = _disks.SelectMany(disk => disk[blob.Id]).ToArray()
+           let wholeNodes = held.GroupBy(static sliver => sliver.Node).Count(node => CountShards(node) >= layout.Share)
+           where CountShards(held) < layout.Shards || wholeNodes < layout.Nodes
+           select $"{blob.Id} in {blob.Encoding} on {CountShards(held)} shards",
+    ];
 
     private static int CountShards(IEnumerable<HeldSliver> slivers) => slivers.DistinctBy(static sliver => sliver.Key.Shard).Count();
 

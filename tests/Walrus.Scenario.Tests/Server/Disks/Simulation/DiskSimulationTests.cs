@@ -34,6 +34,7 @@ public sealed class DiskSimulationTests
     [InlineData(11, 4, 4, Accident.Time, Accident.Swap, Accident.Backup, Accident.Full, Accident.Full, Accident.Backup)]
     [InlineData(15, 4, 4, Accident.Convert, Accident.Crowding, Accident.DeadForWeeks, Accident.Time)]
     [InlineData(31, 10, 5, Accident.Convert, Accident.Crowding, Accident.DeadForWeeks)]
+    [InlineData(631853271, 10, 5, Accident.Blank, Accident.Convert, Accident.BadSectors, Accident.BadSectors)]
     [InlineData(
         926914535, 4, 2,
         Accident.OlderCopy, Accident.AllBlank, Accident.Blank, Accident.Full, Accident.OlderCopy, Accident.BadSectors, Accident.BadSectors)]
