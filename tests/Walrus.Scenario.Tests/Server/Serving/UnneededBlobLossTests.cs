@@ -4,7 +4,6 @@ using Walrus.Client.Json;
 using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Epochs;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
