@@ -23,16 +23,15 @@ public sealed class UndoDeletionTests(LiveNetwork live) : PageContext(live)
         await Services.GetRequiredService<S3Session>().SignInAsync(network.S3.AccessKey, network.S3.SecretKey, CancellationToken.None);
 
         IRenderedComponent<BucketView> file = await ShowAsync<BucketView>(
-            static view => view.Add(it => it.Name, "photos").Add(it => it.File, "a"), until: ".delete button");
-        await ClickAsync(file, ".delete button");
-        await ClickAsync(file, ".delete .danger");
-        Assert.Contains("walrus s3 delete-version photos/a", file.Find("[aria-labelledby=versions]").TextContent, StringComparison.Ordinal);
+            static view => view.Add(it => it.Name, "photos").Add(it => it.File, "a"),
+            until: ".file:not(.absent) [aria-labelledby=versions] li");
+        Assert.Empty(file.FindAll("[aria-labelledby=versions] .delete"));
+        await DeleteAsync(file, ".file-head .danger");
+        Assert.Single(await bucket.ListAsync());
 
         IRenderedComponent<BucketView> settings = await ShowAsync<BucketView>(
             static view => view.Add(it => it.Name, "photos").Add(it => it.ShowsSettings, true), until: "[aria-labelledby=emptying]");
-        await ClickAsync(settings, "[aria-labelledby=emptying] button");
-        Assert.Empty(settings.FindAll("dialog [type=checkbox]"));
-        await settings.InvokeAsync(() => settings.Find("dialog form").SubmitAsync());
+        await DeleteAsync(settings, "[aria-labelledby=emptying] button");
         Assert.Empty(await bucket.ListAsync());
 
         await bucket.CreateClient().RewindAsync(bucket.Name, good);
@@ -40,6 +39,11 @@ public sealed class UndoDeletionTests(LiveNetwork live) : PageContext(live)
         await bucket.AssertHoldsAsync("folder/b", [2]);
     }
 
-    private static Task ClickAsync(IRenderedComponent<BucketView> view, string selector) =>
-        view.InvokeAsync(() => view.Find(selector).ClickAsync(new()));
+    /// <summary>Confirms the dialog that a button opens, which must not offer to delete versions.</summary>
+    private static async Task DeleteAsync(IRenderedComponent<BucketView> view, string button)
+    {
+        await view.InvokeAsync(() => view.Find(button).ClickAsync(new()));
+        Assert.Empty(view.FindAll("dialog [type=checkbox]"));
+        await view.InvokeAsync(() => view.Find("dialog form").SubmitAsync());
+    }
 }
