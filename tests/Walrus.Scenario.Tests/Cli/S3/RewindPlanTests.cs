@@ -34,7 +34,8 @@ public sealed class RewindPlanTests
         Assert.Equal(["edited"], await site.Bucket.ListAsync());
     }
 
-    [Fact, LinuxOnly]
+    [Fact]
+    [Needs(Tool.Shell)]
     public async Task A_rewind_that_began_at_the_very_start_of_a_second_is_undone_by_its_command()
     {
         await using UndoSite site = await UndoSite.StartAsync();
@@ -79,7 +80,8 @@ public sealed class RewindPlanTests
         await site.Bucket.AssertHoldsAsync("new\u001b", [2]);
     }
 
-    [Fact, LinuxOnly]
+    [Fact]
+    [Needs(Tool.Shell)]
     public async Task A_repeated_rewind_skips_what_was_written_after_the_first_plan()
     {
         await using UndoSite site = await UndoSite.StartAsync();

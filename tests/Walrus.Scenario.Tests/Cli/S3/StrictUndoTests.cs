@@ -39,7 +39,8 @@ public sealed class StrictUndoTests
         Assert.Equal(versions.Order(), (await site.ListVersionsAsync()).Intersect(versions).Order());
     }
 
-    [Fact, LinuxOnly]
+    [Fact]
+    [Needs(Tool.Shell)]
     public async Task The_commands_in_a_refusal_work_as_printed()
     {
         const string Key = "it's/my $HOME & more";
