@@ -81,7 +81,7 @@ public sealed class PausedMoveTests : IAsyncLifetime
 
         string note = Path.Combine(Data, "disks-replaced");
         Assert.Contains($"deleting the file {note}", status.MovesPaused, StringComparison.Ordinal);
-        Assert.Contains(Problem, await _server.Gateway.PrintStatusAsync(), StringComparison.Ordinal);
+        Assert.Contains($"deleting the file {note}", await _server.Gateway.PrintStatusAsync(), StringComparison.Ordinal);
         File.Delete(note);
         await AssertMovesResumeAsync();
         await AssertReadsAsync(Full, Small);

@@ -258,10 +258,18 @@ public sealed class ServedServerTests : IAsyncDisposable
     {
         await _site.RestartAsync();
         await RequireAsync("PUT", $"{Plain}/photos");
-        string[] contents = [.. Enumerable.Range(0, 6).Select(static number => new string((char)('a' + number), 200_000))];
+        string[] contents = [.. Enumerable.Range(0, 6).Select(static number => new string((char)('a' + number), 300_000))];
         foreach ((int number, string content) in contents.Index())
             await RequireAsync("PUT", $"{Plain}/photos/{number}", content);
         Assert.Contains("\"encoding\":\"compact\"", await RequireAsync("GET", $"{Plain}/_walrus/status"), StringComparison.Ordinal);
+
+        // These files are too large to wait in the database. They get full blobs while a node is slow, and maintenance converts those.
+        await Until("there is a compact blob", async () =>
+        {
+            await _site.Server.Services.Job("s3_maintenance").SettleAsync(CancellationToken.None);
+            NetworkStatusBody status = await _site.Server.Gateway.WaitForAsync("the status responds", static _ => true);
+            return status.Encodings is { Compact.Blobs: > 0 };
+        });
 
         _site.AddDisks(3);
         await _site.RestartAsync();

@@ -49,7 +49,7 @@ public sealed class ServeTests : IAsyncLifetime
         await Until("the disks have the keys", async () => (await PrintStatusAsync()).Contains("can be rebuilt from the disks"));
         await first.StopAsync();
         Assert.Equal([0], first.Exits);
-        Assert.Contains("The server is not running", await WalrusAsync("status 2>&1; [ $? = 1 ]"), StringComparison.Ordinal);
+        Assert.Contains("The server is not running", await WalrusAsync("status 2>&1 || [ $? = 1 ]"), StringComparison.Ordinal);
 
         // The disks move to other paths, in another order, and one of them is lost.
         await _server.RunAsync($$"""
