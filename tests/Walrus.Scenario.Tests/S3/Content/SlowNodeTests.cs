@@ -1,4 +1,4 @@
-using Walrus.Ledger.Objects;
+using System.Diagnostics;
 using Walrus.Testing;
 
 namespace Walrus.S3.Tests.Content;
@@ -8,16 +8,18 @@ public sealed class SlowNodeTests(Networks networks)
     [Theory]
     [InlineData(100_000, false)]
     [InlineData(5000, true)]
-    public async Task A_put_is_answered_only_when_a_slow_node_has_its_full_blobs(int length, bool isLocked)
+    public async Task A_put_of_a_full_blob_waits_two_seconds_for_a_node_that_it_does_not_need(int length, bool isLocked)
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
         await bucket.PutAsync("first", [1]);
-        await network.Nodes[^1].InjectAsync(TestFault.Slow);
+        long start = Stopwatch.GetTimestamp();
 
+        // The node then takes three seconds for each request, which is longer than a put waits.
+        await network.Nodes[^1].InjectAsync(TestFault.Slow);
         await bucket.PutAsync("key", TestBucket.Bytes(length), isLocked ? Locks.Header(days: 2) : "");
 
-        BlobObject stored = Assert.Single(bucket.OwnedBlobs());
-        Assert.All(network.Nodes, node => Assert.NotEmpty(node.Store.ListSlivers(stored.BlobId)));
+        Assert.InRange(Stopwatch.GetElapsedTime(start), TimeSpan.FromSeconds(2), TimeSpan.MaxValue);
+        Assert.Single(bucket.OwnedBlobs());
     }
 }
