@@ -20,6 +20,9 @@ public enum Tool
     /// <summary>Hosts in network namespaces. The test runs as root.</summary>
     Hosts,
 
+    /// <summary>Docker, Kubernetes and the Aspire CLI, in the namespaces of <c>tests/lab</c>. The test runs as root.</summary>
+    Containers,
+
     /// <summary>Delays on the links between hosts.</summary>
     SlowLinks,
 

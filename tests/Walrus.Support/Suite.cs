@@ -37,6 +37,9 @@ public enum Suite
     /// <summary>Tests of Kubernetes, Compose and Aspire deployments, and of key files.</summary>
     Deployments,
 
+    /// <summary>Runs the manual's commands against a real Docker engine and a real Kubernetes. It needs root and cgroup v1.</summary>
+    Containers,
+
     /// <summary>Tests of a cluster that grows, replaces nodes and rejects unauthorized peers.</summary>
     Hosts,
 

@@ -21,6 +21,7 @@ packages_of() {
     LatestS3Clients) echo /usr/bin/node=nodejs "$(packages_of S3Clients)" ;;
     Chromium) echo /usr/bin/chromium-headless-shell=chromium-headless-shell ;;
     Compose) echo /usr/bin/docker-compose=docker-compose ;;
+    Containers) echo "$(packages_of Ext4)" /usr/sbin/ip=iproute2 "$(packages_of Shell)" ;;
     Emulators) echo /usr/lib/wine/wine64=wine64 /usr/bin/wine=wine /usr/bin/qemu-aarch64=qemu-user ;;
     Ext4) echo /usr/sbin/mkfs.ext4=e2fsprogs /usr/sbin/losetup=mount ;;
     Faketime) echo "/usr/lib/$(uname -m)-linux-gnu/faketime/libfaketimeMT.so.1=libfaketime" ;;
@@ -50,6 +51,7 @@ fetch() {
     Aspire) [ -x artifacts/aspire/aspire ] || dotnet tool install Aspire.Cli --version 13.6.5 --tool-path artifacts/aspire ;;
     Azurite) from_npm azurite azurite@3.37.0 ;;
     Chromium) from_npm axe axe-core@4.14.1 ;;
+    Containers) fetch_lab ;;
     Datasets) from_conda_forge zarr-duckdb python python-duckdb 'zarr>=3' fsspec aiohttp requests ;;
     Emulators) [ -d artifacts/arm64 ] || fetch_arm64_libraries ;;
     Hardhat) from_npm hardhat hardhat@2.29.1 ;;
@@ -163,6 +165,15 @@ from_conda_forge() {
   [ -x "artifacts/$1/bin/$2" ] && return
   command -v micromamba >/dev/null || fail "The tests need $2, which comes from conda-forge. Install micromamba: https://mamba.readthedocs.io"
   micromamba create -q -y -p "$PWD/artifacts/$1" --override-channels -c conda-forge "${@:3}"
+}
+
+# The engines of tests/lab. They run only there, so nothing is installed on the system.
+fetch_lab() {
+  fetch Aspire
+  from_conda_forge lab/compose docker-compose 'docker-compose<3'
+  from_conda_forge lab/kubernetes kubelet kubernetes-{server,node,client}'<1.35' kubernetes-helm etcd coredns
+  from_conda_forge lab/postgres postgres postgresql=17 --relocate-prefix /opt/postgres
+  [ -e artifacts/lab/debian.tar ] || as_root tests/lab/fetch.sh
 }
 
 # Debian's ARM64 libraries for qemu. apt works with lists of its own, so that the system stays as it is.

@@ -101,7 +101,7 @@ install_for() {
   for project in "${projects[@]}"; do
     # The line reads: "Needs": ["Postgres", "Shell"]
     needs=$(TESTINGPLATFORM_EXITCODE_IGNORE=8 "$(program_of "$project")" --xunit-list traits "${@:2}" | sed -n 's/^"Needs"://p')
-    [[ ! $needs =~ Root|Hosts ]] || privileged+=" $project "
+    [[ ! $needs =~ Root|Hosts|Containers ]] || privileged+=" $project "
     all+=${needs//[^A-Za-z0-9]/ }
   done
   read -ra tools <<<"$all"

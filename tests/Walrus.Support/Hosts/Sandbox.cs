@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
-using Microsoft.Win32.SafeHandles;
 
 namespace Walrus.Support.Hosts;
 
@@ -15,9 +13,9 @@ internal sealed class Sandbox : IAsyncDisposable
     private const string SearchPath = "/usr/local/sbin:/usr/sbin:/sbin";
 
     private readonly Process _owner;
-    private readonly SafeFileHandle _network;
+    private readonly NetworkNamespace _network;
 
-    private Sandbox(Process owner) => (_owner, _network) = (owner, File.OpenHandle($"/proc/{owner.Id}/ns/net"));
+    private Sandbox(Process owner) => (_owner, _network) = (owner, new NetworkNamespace(owner.Id));
 
     /// <summary>The id of the process that owns the network namespace.</summary>
     public int ProcessId => _owner.Id;
@@ -67,21 +65,7 @@ internal sealed class Sandbox : IAsyncDisposable
     }
 
     /// <summary>Creates a TCP socket in the sandbox's network namespace. The socket can then be used from any thread.</summary>
-    public Socket CreateSocket()
-    {
-        const int NetworkNamespace = 0x4000_0000, Internet = 2, StreamClosedOnExec = 0x8_0001;
-        using SafeFileHandle outside = File.OpenHandle("/proc/thread-self/ns/net");
-        // Make only system calls until the namespace is restored. Any thread that the runtime started from this one would stay in the
-        // sandbox.
-        if (SetNamespace(_network, NetworkNamespace) != 0)
-            throw new IOException($"Cannot enter the network namespace: {Marshal.GetLastPInvokeErrorMessage()}");
-        int socket = OpenSocket(Internet, StreamClosedOnExec, 0), error = Marshal.GetLastPInvokeError();
-        if (SetNamespace(outside, NetworkNamespace) != 0)
-            Environment.FailFast("Cannot leave the network namespace.");
-        return socket >= 0
-            ? new Socket(new SafeSocketHandle(socket, ownsHandle: true))
-            : throw new IOException($"Cannot create a socket: {Marshal.GetPInvokeErrorMessage(error)}");
-    }
+    public Socket CreateSocket() => _network.CreateSocket();
 
     public async ValueTask DisposeAsync()
     {
@@ -96,14 +80,6 @@ internal sealed class Sandbox : IAsyncDisposable
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         return start;
     }
-
-#pragma warning disable SYSLIB1054 // Generated marshalling needs unsafe code.
-    [DllImport("libc", EntryPoint = "setns", SetLastError = true)]
-    private static extern int SetNamespace(SafeFileHandle file, int kind);
-
-    [DllImport("libc", EntryPoint = "socket", SetLastError = true)]
-    private static extern int OpenSocket(int family, int type, int protocol);
-#pragma warning restore SYSLIB1054
 }
 
 /// <summary>The exit code and output of a shell script.</summary>
