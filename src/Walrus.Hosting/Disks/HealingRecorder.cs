@@ -57,13 +57,23 @@ internal sealed partial class HealingRecorder(
     }
 
     /// <summary>Returns whether a node is missing slivers. Newly assigned shards are ignored.</summary>
-    private static bool LacksSlivers(LocalNode node, NodeHealer healer)
+    private bool LacksSlivers(LocalNode node, NodeHealer healer)
     {
         RepairCursor cursor = healer.Repair.Cursor;
         return (!healer.Repair.IsComplete && cursor.Incoming.IsEmpty)
             || !cursor.Lacking.IsSubsetOf(cursor.Incoming)
-            // A backlog of repairs is normal on a busy node. It indicates lost slivers only if a disk is failing.
-            || (healer.Backlog > 0 && (node.IsDiskHung || node.DiskFailure is not null));
+            || HasMissedUploads(node, healer);
+    }
+
+    /// <summary>Returns whether a node with a failing disk lacks blobs. On a working disk, a backlog only shows that it is busy.</summary>
+    private bool HasMissedUploads(LocalNode node, NodeHealer healer)
+    {
+        if (!node.IsDiskHung && node.DiskFailure is null)
+            return false;
+
+        // The follower queues a blob before it moves its cursor, so read the cursor first.
+        RepairCursor cursor = healer.Repair.Cursor;
+        return healer.Backlog > 0 || NodeHealer.ListMissing(node, replica, cursor.Followed, cursor.Shards).Any();
     }
 
     private void Record(bool includesGrowth)
@@ -71,10 +81,16 @@ internal sealed partial class HealingRecorder(
         HashSet<ShardIndex> moving = [.. nodes.All.SelectMany(node => healers.For(node).Repair.Cursor.Incoming)];
         foreach (LocalNode node in nodes.All)
         {
-            // Skip a node that has not yet checked whether its store was replaced. Its repair progress may still describe the old store.
-            if (node.Shards.RepairedStore is not { } store || store != node.Store.StoreId)
-                continue;
+            // Until a node has checked whether its store was replaced, its repair progress may describe the old store. That can prove
+            // that the node lacks slivers, but not that it is complete.
             NodeHealer healer = healers.For(node);
+            if (node.Shards.RepairedStore is not { } store || store != node.Store.StoreId)
+            {
+                if (HasMissedUploads(node, healer))
+                    disks.RecordHealing(node.Name);
+                continue;
+            }
+
             ShardPlan plan = healer.Repair.Plan;
             int outgoing = plan.Lost.Union(plan.Old).Count(moving.Contains);
             disks.RecordNode(node.Name, new NodeCondition(store, plan.Owned.Count, outgoing, LacksSlivers(node, healer)));

@@ -133,6 +133,13 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         }
     }
 
+    /// <summary>Records that a node lacks slivers.</summary>
+    public void RecordHealing(string node)
+    {
+        lock (_lock)
+            _record.Healing = [.. _record.Healing.Union([node])];
+    }
+
     /// <summary>Returns whether a node is recorded as still lacking slivers.</summary>
     public bool IsHealing(string node)
     {

@@ -112,6 +112,15 @@ public sealed partial class NodeHealer(
         }
     }
 
+    /// <summary>
+    /// Lists the blobs that a node lacks among the first ones that were certified from the given position on. They reach the
+    /// <see cref="Backlog"/> only when the node's follower has checked them.
+    /// </summary>
+    internal static IEnumerable<BlobId> ListMissing(
+        LocalNode node, LedgerReplica replica, ulong from, IReadOnlyCollection<ShardIndex> shards) =>
+        replica.ListCertified(from, ulong.MaxValue).Take(Capacity).Select(static blob => blob.BlobId)
+            .Where(blob => !node.Store.HoldsAll(replica, blob, shards) || node.Store.HasUnsynced(blob));
+
     /// <summary>Processes the blobs that were certified since the last call. Only <c>NodeFollower</c> calls this.</summary>
     internal async Task FollowAsync()
     {

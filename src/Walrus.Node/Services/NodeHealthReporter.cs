@@ -48,14 +48,13 @@ internal sealed class NodeHealthReporter(LocalNode node, LedgerReplica replica, 
     /// </summary>
     private int CountUnchecked(NodeReport report)
     {
-        IEnumerable<BlobId> blobs = replica.ListCertified(report.EventCursor, ulong.MaxValue).Select(static blob => blob.BlobId);
         if (node.FollowingFailure is not null)
-            return blobs.Take(RepairPass.Window).Count();
+            return replica.ListCertified(report.EventCursor, ulong.MaxValue).Take(RepairPass.Window).Count();
         if (report.Backlog > 0 || node.HasForeignSlivers)
             return 0;
 
         ShardIndex[] shards = [.. report.Shards.Select(static shard => shard.Shard)];
-        return blobs.Take(NodeHealer.Capacity).Count(blob => !node.Store.HoldsAll(replica, blob, shards) || node.Store.HasUnsynced(blob));
+        return NodeHealer.ListMissing(node, replica, report.EventCursor, shards).Count();
     }
 
     private IEnumerable<string> FindProblems()

@@ -142,9 +142,10 @@ public sealed class ReplacedDiskTests : IAsyncLifetime
     {
         _disks[0].Fill(leaving: 1 << 20);
         await _server.RestartAsync(_disks);
+        await _server.Gateway.WaitForAsync("the disk is full", status => status.Disk(_disks[0].Folder).State == DiskBody.Full);
+
+        // The server stops before the full node has noticed the blob.
         await _server.StoreAsync(1);
-        await _server.Gateway.WaitForAsync(
-            "the full node lacks the blob", static status => status.Nodes.Any(static node => node is { Repairs: > 0, Problems: not null }));
         await _server.StopAsync();
 
         Replace(_disks[1]);
