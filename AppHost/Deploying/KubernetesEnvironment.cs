@@ -152,8 +152,9 @@ internal sealed class KubernetesEnvironment(NetworkSettings network, KubernetesS
             summary.Add("Warning", "S3 is exposed without TLS. Set the chart value tls.secretName.");
         summary.Add("S3's key", $"{cluster.Command} exec {Gateways}-0 -- grep _KEY /data/s3.env");
         summary.Add("Gateway", $"{scheme}://{Gateways}.{settings.Namespace}.svc:31415");
+        // The browser sends files directly to S3, so it needs that port too.
         if (variables.Contains("Walrus__DashboardPort"))
-            summary.Add("Dashboard", $"{cluster.Command} port-forward {Gateways}-0 31416");
+            summary.Add("Dashboard", $"{cluster.Command} port-forward {Gateways}-0 31416 31417");
     }
 
     private static (string Repository, string Tag) Split(string image) =>

@@ -20,6 +20,8 @@ serviceAccount:
 podLabels: {}
 # Spreads them evenly over zones. Set it before the first install, and only if the machines have a zone label.
 spreadOverZones: false
+# How long a stopping server lets its requests finish. The pods' grace period is 25 seconds longer. An idle server stops at once.
+drainSeconds: 90
 
 # The first start fixes these.
 network:
@@ -77,10 +79,10 @@ s3:
   serviceType: ClusterIP
   # For its Service, such as those that make a load balancer internal.
   annotations: {}
-  # The encoding of new buckets: compact or full. Empty: full.
+  # The encoding of new buckets: full, balanced or compact. Empty: full.
   encoding: ""
-  # Private buckets that are created if they are missing, such as [photos, backups+encoding=compact]. Giving an existing bucket another
-  # encoding converts it, and earlier backups then no longer cover it.
+  # Buckets that are created if they are missing, as in --s3-buckets: [photos+undo=7d, backups+encoding=compact]. Giving an existing bucket
+  # another encoding converts it, and earlier backups then no longer cover it.
   buckets: []
   # Keys for applications, by name: gallery: {secretName: gallery-s3, buckets: [photos], readOnly: false, policyKey: policy.json}
   # The Secret has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and the policy under policyKey. Restart the gateways after you change it.
@@ -102,10 +104,22 @@ ingress:
   # The addresses of the ingress controller's pods, such as [10.244.0.0/16]. Their X-Forwarded-For and X-Forwarded-Proto then count.
   trustedProxies: []
 
+networkPolicy:
+  # Admits connections only from the release's own pods, and from the peers below. Outgoing connections stay open.
+  enabled: false
+  # Each is a list as in a NetworkPolicy's `from`: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: shop}}}]
+  # List the ingress controller, Prometheus, and a load balancer's clients too. A port forward needs no entry.
+  s3Clients: []
+  gatewayClients: []
+  dashboardClients: []
+  nodeClients: []
+
 database:
   # True: use database-connection from the Secret instead of running PostgreSQL.
   external: false
   image: postgres:17
+  # Null: true for a new database, and unchanged for a running one. A change restarts it. The servers always have a read-only root.
+  readOnlyRoot: null
   storage:
     size: 50Gi
     className: ""

@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using Walrus.Client.Text;
 using Walrus.Hosting.Documents;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.S3;
 
 namespace Walrus.Hosting.Options;
 
@@ -19,6 +20,7 @@ internal sealed class ServerCommand
         _root.Subcommands.Add(OptionsPage.CreateCommand());
         _root.Subcommands.Add(HealthPage.CreateCommand());
         _root.Subcommands.Add(DevelopmentDeployment.CreateCommand());
+        _root.Subcommands.Add(S3CheckCommand.Create());
         _arguments = new ServerArguments(_root, isShown: static _ => true);
     }
 

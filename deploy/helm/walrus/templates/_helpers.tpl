@@ -43,9 +43,13 @@ securityContext:
     type: RuntimeDefault
 {{- end }}
 
+{{/* Takes whether the root file system is read-only. */}}
 {{- define "walrus.containerSecurity" -}}
 securityContext:
   allowPrivilegeEscalation: false
+  {{- if . }}
+  readOnlyRootFilesystem: true
+  {{- end }}
   capabilities:
     drop: ["ALL"]
 {{- end }}
@@ -71,6 +75,14 @@ securityContext:
 {{- end }}
 {{- end }}
 
+{{/* Takes the root context. */}}
+{{- define "walrus.drainSeconds" -}}
+{{- if hasKey (.Values.settings | default dict) "Walrus__Drain" }}
+{{- fail "settings.Walrus__Drain: set drainSeconds instead, so that the pods' grace period follows it" }}
+{{- end }}
+{{- .Values.drainSeconds | default 90 | int }}
+{{- end }}
+
 {{/* The pod of a server. The third element is the component's values. */}}
 {{- define "walrus.pod" -}}
 {{- $values := last . -}}
@@ -81,8 +93,8 @@ serviceAccountName: {{ $account.name | default (first .).Release.Name | quote }}
 {{- end }}
 # Kubernetes would add variables such as WALRUS_GATEWAY_PORT.
 enableServiceLinks: false
-# 5 seconds for new requests to stop, and 10 for the server to drain.
-terminationGracePeriodSeconds: 25
+# 5 seconds for new requests to stop, then the drain, 15 for the rest of the shutdown, and 5 to spare.
+terminationGracePeriodSeconds: {{ add (include "walrus.drainSeconds" (first .)) 25 }}
 topologySpreadConstraints:
   - maxSkew: 1
     topologyKey: kubernetes.io/hostname
@@ -117,7 +129,7 @@ tolerations: {{ toJson . }}
 {{- define "walrus.server" -}}
 name: walrus
 image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
-{{ include "walrus.containerSecurity" . }}
+{{ include "walrus.containerSecurity" true }}
 {{- with .Values.settingsSecretName }}
 envFrom:
   - secretRef:
@@ -149,6 +161,8 @@ envFrom:
   value: 0.0.0.0
 - name: Walrus__Data
   value: /data
+- name: Walrus__Drain
+  value: {{ include "walrus.drainSeconds" . }}s
 {{- end }}
 
 {{/* A server's variables. A setting replaces the variable of the same name in its place, because later ones may refer to it. */}}
@@ -174,17 +188,24 @@ envFrom:
 {{- end }}
 {{- end }}
 
-{{/* Takes a list: HTTP or HTTPS, then the path for readiness. A start may replay blocks for an hour. */}}
+{{/* Takes a list: HTTP or HTTPS, then the path for readiness. */}}
 {{- define "walrus.probes" -}}
+# An hour. A server does not listen while it waits for the database and the other nodes, or replays blocks.
 startupProbe:
   httpGet: {path: /alive, port: http, scheme: {{ first . }}}
   periodSeconds: 5
+  timeoutSeconds: 5
   failureThreshold: 720
+# A minute. /alive depends on no disk, database or other pod, so only a frozen process is restarted.
 livenessProbe:
   httpGet: {path: /alive, port: http, scheme: {{ first . }}}
+  periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6
+# Half a minute, so that a brief loss of the database does not take every gateway out of its Service.
 readinessProbe:
   httpGet: {path: {{ last . }}, port: http, scheme: {{ first . }}}
+  periodSeconds: 5
   timeoutSeconds: 5
+  failureThreshold: 6
 {{- end }}

@@ -76,6 +76,8 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+            - name: tmp
+              mountPath: /tmp
             {{- if .Values.tls.secretName }}
             - name: tls
               mountPath: /tls
@@ -86,8 +88,9 @@ spec:
               mountPath: /policies/{{ $name }}
               readOnly: true
             {{- end }}
-      {{- if or .Values.tls.secretName $policies }}
       volumes:
+        - name: tmp
+          emptyDir: {}
         {{- with .Values.tls.secretName }}
         - name: tls
           secret:
@@ -103,7 +106,6 @@ spec:
               - key: {{ quote $key.policyKey }}
                 path: policy.json
         {{- end }}
-      {{- end }}
   volumeClaimTemplates:
     {{- include "walrus.claim" (list "data" .Values.gateways.storage) | nindent 4 }}
 

@@ -58,10 +58,15 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+            - name: tmp
+              mountPath: /tmp
             {{- range $disks }}
             - name: {{ base . }}
               mountPath: {{ . }}
             {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {}
   volumeClaimTemplates:
     {{- include "walrus.claim" (list "data" .Values.nodes.storage) | nindent 4 }}
     {{- range $disks }}

@@ -1,5 +1,11 @@
 {{- if not .Values.database.external }}
 {{- $postgres := list . "postgres" }}
+{{- /* A change of the pod restarts the database, which interrupts S3. So an upgrade keeps a writable root unless the value is set. */}}
+{{- $readOnlyRoot := .Values.database.readOnlyRoot }}
+{{- if kindIs "invalid" $readOnlyRoot }}
+{{- $deployed := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "walrus.name" $postgres) }}
+{{- $readOnlyRoot = or (empty $deployed) ((first $deployed.spec.template.spec.containers).securityContext).readOnlyRootFilesystem }}
+{{- end }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -51,10 +57,21 @@ spec:
               command: ["pg_isready", "--host", "127.0.0.1", "--username", "walrus"]
             timeoutSeconds: 5
           resources: {{ toJson .Values.database.resources }}
-          {{- include "walrus.containerSecurity" . | nindent 10 }}
+          {{- include "walrus.containerSecurity" $readOnlyRoot | nindent 10 }}
           volumeMounts:
             - name: data
               mountPath: /var/lib/postgresql/data
+      {{- if $readOnlyRoot }}
+            - name: tmp
+              mountPath: /tmp
+            - name: socket
+              mountPath: /var/run/postgresql
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        - name: socket
+          emptyDir: {}
+      {{- end }}
   volumeClaimTemplates:
     {{- include "walrus.claim" (list "data" .Values.database.storage) | nindent 4 }}
 {{- end }}
