@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts Kubernetes with one machine and ten volumes. It pulls every image from the lab's registry. Run it inside the lab, after Docker.
+# Starts Kubernetes with one machine and local volumes. It pulls every image from the lab's registry. Run it inside the lab, after Docker.
 set -euo pipefail
 address=10.200.0.1
 folder=$LAB/machine/kubernetes

@@ -56,7 +56,7 @@ mount_files() {
   mount -t overlay overlay -o "lowerdir=$tools/packages/usr:/usr" /usr
   mount -t overlay overlay -o "lowerdir=/etc,upperdir=$machine/etc,workdir=$machine/etc-work" /etc
   mount --bind "$machine/libexec" /usr/libexec
-  for volume in {0..9}; do
+  for volume in {0..23}; do
     truncate -s 4G "$LAB/volume-$volume.img"
     mkfs.ext4 -q -J size=8 -E root_owner=$root:$root "$LAB/volume-$volume.img"
     mkdir "$machine/volumes/$volume"

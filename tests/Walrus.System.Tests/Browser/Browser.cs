@@ -6,7 +6,7 @@ namespace Walrus.Browser.Tests;
 public sealed class Browser : IAsyncLifetime
 {
     // Use the headless shell, because the full browser starts an extra renderer for each window's toolbar. Both have the same engine.
-    private const string Chromium = "/usr/bin/chromium-headless-shell";
+    internal const string Chromium = "/usr/bin/chromium-headless-shell";
 
     // Disable the browser's background services, so that the only network traffic comes from the pages.
     private static readonly string[] Flags =
@@ -18,12 +18,15 @@ public sealed class Browser : IAsyncLifetime
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
+    /// <summary>The program that starts the browser.</summary>
+    internal string Program { get; init; } = Chromium;
+
     public async ValueTask InitializeAsync()
     {
         // The default of 5 s is too short on a busy machine.
         Assertions.SetDefaultExpectTimeout(30_000);
         _playwright = await Playwright.CreateAsync();
-        _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Chromium, Args = Flags });
+        _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Program, Args = Flags });
     }
 
     public async ValueTask DisposeAsync()

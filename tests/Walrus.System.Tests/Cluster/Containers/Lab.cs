@@ -89,6 +89,9 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>Runs a script that may fail.</summary>
     public Task<ShellResult> TryRunAsync(string script) => FinishAsync(StartProcess(InLab(script)));
 
+    /// <summary>Runs a script in the machine's own network, which can download packages.</summary>
+    public async Task RunOutsideAsync(string script) => Require(script, await FinishAsync(StartProcess(["bash", "-ec", script])));
+
     /// <summary>Starts a script that runs until it is killed, or the lab ends. The caller must read its output.</summary>
     public Process Start(string script)
     {
@@ -119,8 +122,6 @@ public sealed class Lab : IAsyncLifetime
 
     private Task<string> Once(string name, Func<Task<string>> build) =>
         _images.TryGetValue(name, out Task<string>? image) ? image : _images[name] = build();
-
-    private async Task RunOutsideAsync(string script) => Require(script, await FinishAsync(StartProcess(["bash", "-ec", script])));
 
     private string[] InLab(string script) => [.. Enter, "bash", "-e", "-o", "pipefail", "-c", $"source tests/lab/env.sh\n{script}"];
 
