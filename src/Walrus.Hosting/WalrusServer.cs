@@ -20,6 +20,7 @@ using Walrus.Hosting.Recovery;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Silos;
+using Walrus.Hosting.Start;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Stores;
@@ -40,9 +41,6 @@ public static class WalrusServer
 
     // If the ledger's store fails again within this interval, the server exits instead of restarting.
     private static readonly TimeSpan RestartInterval = TimeSpan.FromHours(1);
-
-    // A new process JIT-compiles the database client during its first query. With little CPU, that can exceed the query's timeout.
-    private const int MaxStartAttempts = 6;
 
     // Writes to files and grain state briefly block their threads, so the pool needs a few threads beyond the processor count. Many more
     // would cause constant context switches between CPU-bound threads.
@@ -80,13 +78,13 @@ public static class WalrusServer
         ThreadPool.SetMinThreads(threads + ThreadsToSpare, completions);
         TimeProvider time = TimeProvider.System;
         long? restarted = null;
-        int attempts = 1;
-        while (true)
+        DatabaseWait database = new(time, Console.Error);
+        while (!stop.IsMade)
         {
             ConsoleLog log = new();
             try
             {
-                return await ServeAsync(start, configure, stop, log);
+                return await ServeAsync(start, configure, stop, log, database);
             }
             catch (Exception) when (stop.IsMade)
             {
@@ -97,12 +95,11 @@ public static class WalrusServer
             {
                 // Restart the host, so that nothing reads the ledger while its store is rebuilt.
                 await Console.Error.WriteLineAsync($"{ServerFailure.Explain(ex)} The server is restarting.");
-                (restarted, attempts) = (time.GetTimestamp(), 1);
+                restarted = time.GetTimestamp();
             }
-            catch (Exception ex) when (!log.IsServing && attempts < MaxStartAttempts && ServerFailure.IsDatabaseTimeout(ex))
+            catch (Exception ex) when (!log.IsServing && database.Explains(ex))
             {
-                attempts++;
-                await Console.Error.WriteLineAsync($"{ServerFailure.Explain(ex)} Starting again ({attempts} of {MaxStartAttempts}).");
+                await database.PauseAfterAsync(ex, stop.Token);
             }
             catch (Exception exception)
             {
@@ -111,10 +108,12 @@ public static class WalrusServer
                 return !log.IsServing && ServerFailure.IsLasting(exception) ? NeverStarts : Failed;
             }
         }
+
+        return Stopped;
     }
 
     private static async Task<int> ServeAsync(
-        ServerStart start, Action<IHostApplicationBuilder>? configure, StopRequest stop, ConsoleLog log)
+        ServerStart start, Action<IHostApplicationBuilder>? configure, StopRequest stop, ConsoleLog log, DatabaseWait database)
     {
         // Disable configuration reloading for this host and those of all listeners. Otherwise each would watch every folder below the
         // current directory for changes to appsettings.json.
@@ -126,7 +125,9 @@ public static class WalrusServer
         MemoryPlan.Current = MemoryOptions.Plan(options, MemoryPlan.AvailableBytes, Console.Error.WriteLine);
         Task warmHttp = Task.Run(() => WarmUp.HttpAsync(stop));
         Task warmSerializer = warmHttp.ContinueWith(static _ => WarmUp.ActorSerializer(), TaskScheduler.Default);
-        await using ServerProcess process = await ServerProcess.OpenAsync(options, TimeProvider.System, stop.Token);
+        await using ServerProcess process = await ServerProcess.OpenAsync(
+            options, TimeProvider.System,
+            () => database.UntilAvailableAsync(DatabaseWait.ListNeeded(options, builder.Configuration), stop.Token), stop.Token);
         options = process.Options;
         foreach (string fault in process.Parts.Faults)
             await Console.Error.WriteLineAsync(fault);

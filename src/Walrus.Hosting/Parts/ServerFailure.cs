@@ -51,18 +51,6 @@ internal static class ServerFailure
         return isLasting;
     }
 
-    /// <summary>Whether a request to PostgreSQL timed out. This can also happen if this process is starved of CPU.</summary>
-    public static bool IsDatabaseTimeout(Exception failure)
-    {
-        for (Exception? cause = failure; cause is not null; cause = cause.InnerException)
-        {
-            if (cause is NpgsqlException { InnerException: TimeoutException })
-                return true;
-        }
-
-        return false;
-    }
-
     private static bool IsOfServer(Exception cause) => cause
         is NpgsqlException or RequestFailedException or AuthenticationFailedException
             or HttpRequestException or SocketException or TimeoutException or StateStoreException

@@ -82,11 +82,17 @@ public sealed class ServerProcess : IAsyncDisposable
 
     /// <summary>Opens all resources that the options specify.</summary>
     /// <exception cref="OptionException">The options do not match the existing data.</exception>
-    public static async Task<ServerProcess> OpenAsync(ServerOptions options, TimeProvider time, CancellationToken cancellation)
+    public static Task<ServerProcess> OpenAsync(ServerOptions options, TimeProvider time, CancellationToken cancellation) =>
+        OpenAsync(options, time, static () => Task.CompletedTask, cancellation);
+
+    /// <summary>Opens all resources, and calls <paramref name="waitForDatabases"/> before it first uses a database.</summary>
+    internal static async Task<ServerProcess> OpenAsync(
+        ServerOptions options, TimeProvider time, Func<Task> waitForDatabases, CancellationToken cancellation)
     {
         if (options.DataFolder is { } folder)
             OptionFiles.PrepareDataFolder(folder);
         await EntraSignIn.ApplyAsync(options.AzureSettings, cancellation);
+        await waitForDatabases();
         if (options.ClusterSecret is not null)
             options = ClusterEntry.RecallName(options);
         else

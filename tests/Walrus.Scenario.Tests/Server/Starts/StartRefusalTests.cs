@@ -58,21 +58,6 @@ public sealed class StartRefusalTests : IDisposable
         Assert.Contains("'Tape'", refusal, StringComparison.Ordinal);
     }
 
-    /// <summary>After a power failure, the database may start later than this server.</summary>
-    [Fact]
-    public async Task An_unreachable_database_exits_with_code_1_so_that_the_server_is_restarted()
-    {
-        (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync(
-            [.. ServerProcessHandle.Arguments(_ports, _data.Path, Size), "--journal", "postgres"],
-            new Dictionary<string, string>
-            {
-                ["ConnectionStrings__walrusdb"] = $"Host=127.0.0.1;Port={_ports.NodeBase};Username=u;Database=d",
-            });
-        Assert.Equal(1, exitCode);
-        Assert.StartsWith($"The ledger journal in 127.0.0.1:{_ports.NodeBase}/d", output, StringComparison.Ordinal);
-        Assert.DoesNotContain('\n', output);
-    }
-
     [Fact]
     public async Task A_missing_or_damaged_key_file_prevents_startup()
     {

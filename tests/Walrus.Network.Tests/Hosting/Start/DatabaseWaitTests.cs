@@ -1,0 +1,59 @@
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Microsoft.Extensions.Time.Testing;
+using Npgsql;
+using Walrus.Hosting.Start;
+
+namespace Walrus.Hosting.Tests.Start;
+
+public sealed class DatabaseWaitTests
+{
+    [Theory]
+    [InlineData(PostgresErrorCodes.CannotConnectNow, true)]
+    [InlineData(PostgresErrorCodes.AdminShutdown, true)]
+    [InlineData(PostgresErrorCodes.CrashShutdown, true)]
+    [InlineData(PostgresErrorCodes.ConnectionFailure, true)]
+    [InlineData(PostgresErrorCodes.TooManyConnections, true)]
+    [InlineData(PostgresErrorCodes.InvalidCatalogName, true)]
+    [InlineData(PostgresErrorCodes.InvalidPassword, false)]
+    [InlineData(PostgresErrorCodes.InvalidAuthorizationSpecification, false)]
+    [InlineData(PostgresErrorCodes.ProtocolViolation, false)]
+    [InlineData(PostgresErrorCodes.InsufficientPrivilege, false)]
+    public void An_answer_of_the_database_is_an_outage_only_if_time_can_change_it(string state, bool isOutage) =>
+        Assert.Equal(isOutage, DatabaseWait.IsOutage(new IOException("", new PostgresException("", "FATAL", "FATAL", state))));
+
+    [Theory]
+    [InlineData(SocketError.HostNotFound)]
+    [InlineData(SocketError.TryAgain)]
+    [InlineData(SocketError.NoData)]
+    public void A_database_without_a_name_has_an_outage(SocketError error)
+    {
+        SocketException lookup = new((int)error);
+        Assert.True(DatabaseWait.IsOutage(lookup));
+        Assert.True(DatabaseWait.IsOutage(new NpgsqlException("", new AggregateException(new NpgsqlException("", lookup)))));
+        Assert.False(DatabaseWait.IsOutage(new HttpRequestException("", lookup)));
+    }
+
+    [Fact]
+    public void A_bad_certificate_or_a_taken_port_is_no_outage()
+    {
+        Assert.False(DatabaseWait.IsOutage(new NpgsqlException("", new AuthenticationException())));
+        Assert.False(DatabaseWait.IsOutage(new IOException("", new SocketException((int)SocketError.AddressAlreadyInUse))));
+    }
+
+    [Fact]
+    public async Task A_reason_is_repeated_only_once_a_minute()
+    {
+        FakeTimeProvider time = new();
+        await using StringWriter console = new();
+        DatabaseWait wait = new(time, console);
+        for (int second = 0; second < 150; second++)
+        {
+            Task pause = wait.PauseAfterAsync(new IOException("It is down."), CancellationToken.None);
+            time.Advance(TimeSpan.FromSeconds(1));
+            await pause;
+        }
+
+        Assert.Equal(3, $"{console}".Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
+    }
+}
