@@ -36,8 +36,9 @@ public static class WalrusServer
     private const int Failed = ServerFailure.ExitCode;
     private const int NeverStarts = 2;
 
-    // Requests in progress get this long to finish. StopRequest terminates the process if the whole shutdown takes too long.
-    private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(4);
+    // After the drain, the host's services get this long to stop. That exceeds the limits of S3's last snapshot and of the nodes'
+    // listeners together, so the silo still has time to leave. The rest of StopRequest.AfterDrain is for the copies on the disks.
+    private static readonly TimeSpan ServicesLimit = TimeSpan.FromSeconds(11);
 
     // If the ledger's store fails again within this interval, the server exits instead of restarting.
     private static readonly TimeSpan RestartInterval = TimeSpan.FromHours(1);
@@ -139,23 +140,38 @@ public static class WalrusServer
         configure?.Invoke(builder);
         await warmHttp;
         using IHost host = builder.Build();
+        return await RunHostAsync(host, process, stop, log, async () =>
+        {
+            await Task.WhenAll(warmSerializer, warmUp);
+            await start.AnnounceAsync(process, host.Services);
+        });
+    }
+
+    private static async Task<int> RunHostAsync(IHost host, ServerProcess process, StopRequest stop, ConsoleLog log, Func<Task> announce)
+    {
+        IHostApplicationLifetime lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         using CancellationTokenRegistration stopping = stop.Token.Register(() =>
         {
+            bool drains = log.IsServing;
             log.Stop();
-            host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+            if (!drains)
+                lifetime.StopApplication();
         });
         Exception? deletion = null;
-        using CancellationTokenRegistration deleted = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping
-            .Register(() => deletion = EndIfDeleted(host.Services, process, stop));
+        using CancellationTokenRegistration deleted =
+            lifetime.ApplicationStopping.Register(() => deletion = EndIfDeleted(host.Services, process, stop));
         // The dashboard awaits this task when it starts.
         _ = host.Services.GetService<DashboardHost>()?.PrepareAsync();
         try
         {
             await StartAsync(host, stop.Token);
-            await Task.WhenAll(warmSerializer, warmUp);
-            await start.AnnounceAsync(process, host.Services);
+            await announce();
+            stop.Drain = process.Options.Drain;
             log.IsServing = !stop.IsMade;
-            await host.WaitForShutdownAsync();
+            using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop.Token, lifetime.ApplicationStopping);
+            await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, ending.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+            await StopAsync(host, stop.EndDrain);
         }
         catch (Exception) when ((deletion ?? process.StateFailure) is { } cause)
         {
@@ -195,6 +211,20 @@ public static class WalrusServer
         }
     }
 
+    /// <summary>Drains the requests, and only then tells the host's services to stop, whose time limit begins at that moment.</summary>
+    internal static async Task StopAsync(IHost host, Action? drained = null)
+    {
+        try
+        {
+            await host.Services.GetRequiredService<RequestDrain>().RunAsync();
+        }
+        finally
+        {
+            drained?.Invoke();
+            await host.StopAsync(CancellationToken.None);
+        }
+    }
+
     internal static Exception? FailureOf(IHost host) => host.Services.GetServices<IHostedService>()
         .OfType<BackgroundService>()
         .Select(static service => service.ExecuteTask?.Exception?.InnerException)
@@ -206,9 +236,10 @@ public static class WalrusServer
         builder.AddServiceDefaults(ServiceOf(options.Roles), InstanceOf(options, process));
         builder.Services.Configure<HostOptions>(static host =>
         {
-            host.ShutdownTimeout = DrainLimit;
+            host.ShutdownTimeout = ServicesLimit;
             host.BackgroundServiceExceptionBehavior = BackgroundServiceExceptionBehavior.StopHost;
         });
+        builder.Services.AddSingleton(provider => new RequestDrain(provider, options.Drain, TimeProvider.System));
         ImpliedSettings.AddTo(builder.Configuration, options);
         KeyedAzureClients.Add(builder, options.AzureSettings);
         builder.Services.AddDisks(options, process.Parts);

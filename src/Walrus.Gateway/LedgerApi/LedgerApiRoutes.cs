@@ -26,7 +26,8 @@ internal static class LedgerApiRoutes
     {
         LedgerReplica replica = services.GetRequiredService<LedgerReplica>();
         NetworkClock clock = services.GetRequiredService<NetworkClock>();
-        IHostApplicationLifetime lifetime = services.GetRequiredService<IHostApplicationLifetime>();
+        // Streams end when their listener closes. The process stops only after the listener's requests have finished.
+        IHostApplicationLifetime lifetime = routes.ServiceProvider.GetRequiredService<IHostApplicationLifetime>();
         LedgerReads reads = new(replica, clock);
         LedgerHistory history = services.GetRequiredService<LedgerHistory>();
         TranscriptKeeper transcripts = services.GetRequiredService<TranscriptKeeper>();

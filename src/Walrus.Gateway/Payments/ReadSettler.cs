@@ -17,6 +17,9 @@ internal sealed partial class ReadSettler(
     SettlementOptions options, NetworkClock clock, ILogger<ReadSettler> logger)
     : IWakingJob, IHostedService, IDisposable
 {
+    // A ledger that does not answer must not use up the time that the rest of the process needs to stop.
+    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(4);
+
     private readonly SemaphoreSlim _lock = new(1, 1);
     private readonly WakeUpSignal _notices = new();
     private bool _isDue;
@@ -70,7 +73,9 @@ internal sealed partial class ReadSettler(
         // On a forced shutdown, settlement is left to the next start.
         if (cancellationToken.IsCancellationRequested)
             return;
-        await TryAsync(SettleAsync, cancellationToken);
+        using CancellationTokenSource overdue = new(StopLimit, clock.Underlying);
+        using var settling = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, overdue.Token);
+        await TryAsync(SettleAsync, settling.Token);
         await TryAsync(_ => accounts.SaveAllAsync(), cancellationToken);
     }
 

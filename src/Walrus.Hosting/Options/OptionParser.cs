@@ -37,6 +37,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             Roles = roles,
             DataFolder = folder,
             Memory = Get(OptionTable.Memory),
+            Drain = Get(OptionTable.Drain),
             TracesAll = Get(OptionTable.TraceAll),
             NotifyUrl = Get(OptionTable.NotifyUrl),
             Nodes = Get(OptionTable.Nodes),

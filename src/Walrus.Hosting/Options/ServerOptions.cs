@@ -8,6 +8,7 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Nodes;
+using Walrus.Hosting.Process;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
 using Walrus.Keeper;
@@ -250,6 +251,9 @@ public sealed record ServerOptions
     /// </summary>
     internal bool? KeysOnDisks { get; init; }
 
+    /// <summary>How long requests in progress may take to finish when the server stops.</summary>
+    internal TimeSpan Drain { get; init; } = RequestDrain.DefaultLimit;
+
     /// <summary>Whether background work, polls and grain calls are traced too.</summary>
     internal bool TracesAll { get; init; }
 
@@ -398,6 +402,8 @@ public sealed record ServerOptions
             throw new OptionException($"--s3-url {S3Url}: signatures cover the path, so S3 needs a host or a port of its own.");
         if (PendingRetention > MaxRetention)
             throw new OptionException($"--pending-retention: {MaxRetention.TotalHours:0}h at most, because these uploads stay in memory.");
+        if (Drain > RequestDrain.MaxLimit)
+            throw new OptionException($"--drain: {ValueFormats.ShowDuration(RequestDrain.MaxLimit)} at most.");
         if (Dev && !IPAddress.IsLoopback(Bind))
             throw new OptionException($"--dev: development controls need a loopback address, not --bind {Bind}.");
         if (Dev && !(IPAddress.IsLoopback(S3Address) && IPAddress.IsLoopback(DashboardAddress)))

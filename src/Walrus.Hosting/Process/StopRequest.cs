@@ -10,7 +10,8 @@ namespace Walrus.Hosting.Process;
 /// </summary>
 internal sealed class StopRequest : IHostLifetime, IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(9);
+    /// <summary>The time that a shutdown may take besides its drain. The manual promises 15 seconds, which include the exit.</summary>
+    public static readonly TimeSpan AfterDrain = TimeSpan.FromSeconds(14);
 
     private readonly CancellationTokenSource _source = new();
     private readonly ManualResetEventSlim _ended = new();
@@ -32,6 +33,9 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     /// <summary>Whether a stop was requested.</summary>
     public bool IsMade => _source.IsCancellationRequested;
 
+    /// <summary>The time that requests may take to finish. It is zero until the server serves any.</summary>
+    public TimeSpan Drain { get; set; }
+
     /// <inheritdoc/>
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -48,14 +52,23 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     }
 
     /// <summary>Ends the process if a shutdown that has begun takes too long, and then prints its cause.</summary>
-    public void EndInTime(int exitCode, string? cause)
+    public void EndInTime(int exitCode, string? cause) => EndAfter(AfterDrain, exitCode, cause);
+
+    /// <summary>Keeps a requested shutdown from spending the unused part of its drain on anything else.</summary>
+    public void EndDrain()
+    {
+        if (IsMade)
+            EndInTime(exitCode: 0, cause: null);
+    }
+
+    private void EndAfter(TimeSpan limit, int exitCode, string? cause)
     {
         // Use a dedicated thread, because an exhausted thread pool may be the reason why the shutdown is slow.
         new Thread(Wait) { IsBackground = true, Name = "stop" }.Start();
 
         void Wait()
         {
-            if (_ended.Wait(Limit))
+            if (_ended.Wait(limit))
                 return;
             if (cause is not null)
                 Console.Error.WriteLine(cause);
@@ -80,7 +93,7 @@ internal sealed class StopRequest : IHostLifetime, IDisposable
     {
         if (Interlocked.Increment(ref _requests) > 1)
             return;
-        EndInTime(exitCode: 0, cause: null);
+        EndAfter(Drain + AfterDrain, exitCode: 0, cause: null);
         _source.Cancel();
     }
 }

@@ -113,7 +113,7 @@ internal sealed class S3Host(IServiceProvider services, S3Parts parts) : IHosted
     /// </summary>
     private WebApplication Build(IPEndPoint endpoint)
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        WebApplicationBuilder builder = ListenerLifetime.AddTo(WebApplication.CreateEmptyBuilder(new WebApplicationOptions()));
         builder.Services.AddSingleton(services.GetRequiredService<IMeterFactory>());
 
         builder.WebHost.UseKestrelCore().UseSockets(static sockets =>

@@ -15,6 +15,8 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
     private const string EnvironmentFile = "/etc/walrus/environment";
     private const int FirstUnprivilegedPort = 1024;
 
+    private static readonly TimeSpan DefaultDrain = TimeSpan.FromSeconds(90), BeyondDrain = TimeSpan.FromSeconds(20);
+
     private const string Hardening = """
         NoNewPrivileges=true
         RestrictSUIDSGID=true
@@ -101,7 +103,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
             "ExecReload=kill -HUP $MAINPID",
             "# The first start after a recovery indexes all disks.",
             "TimeoutStartSec=infinity",
-            "TimeoutStopSec=20",
+            .. ListStopSettings(),
             "# Exit code 2: an option or a file is wrong, so a restart will not help.",
             "Restart=on-failure\nRestartSec=5\nRestartPreventExitStatus=2",
             "LimitNOFILE=65536",
@@ -176,6 +178,20 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         if (request.RemovesDisks)
             words.Add("--remove-disks");
         return words;
+    }
+
+    /// <summary>
+    /// Lists the drain and the time limit that fits it. The unit's own drain is a variable, because the server would remember an option,
+    /// and then use it under a supervisor with a shorter limit.
+    /// </summary>
+    private IEnumerable<string> ListStopSettings()
+    {
+        bool isChosen = Server.Settings.Options.ContainsKey(OptionTable.Drain.Option.Name);
+        TimeSpan drain = isChosen || options.Drain > DefaultDrain ? options.Drain : DefaultDrain;
+        yield return "# Requests may finish during the drain. The server stops at most 15 seconds later.";
+        if (!isChosen)
+            yield return $"Environment={VariableOf(OptionTable.Drain.Option)}={ValueFormats.ShowDuration(drain)}";
+        yield return $"TimeoutStopSec={(int)Math.Ceiling((drain + BeyondDrain).TotalSeconds)}";
     }
 
     /// <summary>Lists the settings of the sandbox, except those that would hide a file of the server or make it read-only.</summary>

@@ -16,7 +16,8 @@ internal static class SocketListener
     /// Creates the builder of a listener's web application. By default, each application would watch the whole working directory for
     /// changes to its settings.
     /// </summary>
-    public static WebApplicationBuilder CreateBuilder() => WebApplication.CreateSlimBuilder(["--hostBuilder:reloadConfigOnChange=false"]);
+    public static WebApplicationBuilder CreateBuilder() =>
+        ListenerLifetime.AddTo(WebApplication.CreateSlimBuilder(["--hostBuilder:reloadConfigOnChange=false"]));
 
     /// <summary>Listens on a socket: with HTTP/2 and HTTP/1.1 if <paramref name="tls"/> adds TLS, otherwise with HTTP/1.1.</summary>
     public static void ListenOnSocket(this KestrelServerOptions kestrel, IPEndPoint endpoint, Action<ListenOptions>? tls = null)

@@ -129,8 +129,9 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         if (Interlocked.Exchange(ref _isStopped, true))
             return;
         Gateway.Dispose();
-        // Draining may time out on a busy machine. Ignore that, as the real server does.
-        await host.StopAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        // Stopping may time out on a busy machine. Ignore that, as the real server does.
+        await WalrusServer.StopAsync(host)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await ((IAsyncDisposable)host).DisposeAsync();
         await process.DisposeAsync();
         using SqliteConnection grainState = new(

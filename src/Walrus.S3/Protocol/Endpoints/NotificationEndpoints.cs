@@ -1,5 +1,6 @@
 using System.Buffers;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.S3;
 using Walrus.Grains.Time;
@@ -15,7 +16,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 /// <summary>Sets a bucket's notification rules, streams events to listeners, and lets the operator manage undelivered events.</summary>
 internal sealed class NotificationEndpoints(
     S3Setup setup, CatalogDatabase catalog, BucketSettingEndpoints settings, WebhookClient webhooks, WebhookDriver driver, EventFeed feed,
-    RequestAccess access, NetworkClock clock, IHostApplicationLifetime lifetime)
+    RequestAccess access, NetworkClock clock)
 {
     // The maximum interval between pings on a listener's connection.
     private const int MaxPingSeconds = 10;
@@ -50,6 +51,8 @@ internal sealed class NotificationEndpoints(
         request.Response.Headers.CacheControl = "no-store";
         request.Response.Headers["X-Accel-Buffering"] = "no";
 
+        // This is the lifetime of the web server. The process stops only after the web server's requests have finished.
+        IHostApplicationLifetime lifetime = request.Http.RequestServices.GetRequiredService<IHostApplicationLifetime>();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.ApplicationStopping);
         try
         {

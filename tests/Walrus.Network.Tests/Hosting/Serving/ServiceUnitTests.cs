@@ -26,6 +26,19 @@ public sealed class ServiceUnitTests : IDisposable
     }
 
     [Fact]
+    public void The_unit_allows_20_seconds_more_than_the_drain()
+    {
+        string[] disks = _site.Disks("a");
+        Assert.Subset(
+            Format(_site.Request(disks)).ToHashSet(), new HashSet<string> { "Environment=Walrus__Drain=90s", "TimeoutStopSec=110" });
+
+        string[] lines = Format(_site.Request(disks, "drain", "10m"));
+        Assert.Contains("TimeoutStopSec=620", lines);
+        Assert.EndsWith(" --drain 10m", Assert.Single(lines, static line => line.Contains("--drain")), StringComparison.Ordinal);
+        Assert.DoesNotContain("Environment=Walrus__Drain=90s", lines);
+    }
+
+    [Fact]
     public void The_sandbox_names_no_disk_and_leaves_the_folders_of_the_server_writable()
     {
         string[] lines = Format(_site.Request(_site.Disks("a"), "s3-request-log", "/run/user/1000/requests.log"));
