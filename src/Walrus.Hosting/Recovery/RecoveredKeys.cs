@@ -1,4 +1,5 @@
 using Walrus.Client.Files;
+using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
@@ -28,10 +29,7 @@ internal static class RecoveredKeys
         if (keys.Count > 0 || options is not { ClusterSecret: null, Seed: null } || KeyFiles.Read(options.KeysFolder).Count > 0)
             return keys;
 
-        int holders = disks.Count(static shares => shares.Count > 0);
-        string cause = holders == 0
-            ? "The disks do not have the keys, because the server ran without --keys-on-disks true."
-            : $"{HumanText.Count(holders, "disk has", "disks have")} a share of the keys, but no two shares fit together. Add more disks.";
+        string cause = ExplainAbsence(options, holders: disks.Count(static shares => shares.Count > 0));
         throw Restore.Refuse($"{cause} A backup of any age has the keys: walrus restore FILE --from-disks.");
     }
 
@@ -69,6 +67,21 @@ internal static class RecoveredKeys
             string others = file.Key + KeyFiles.ReplacedSuffix;
             progress.Warn($"{file.Key} has had several contents. It gets {choice}, and the files {others}* have the others.");
         }
+    }
+
+    /// <param name="holders">The number of disks with a readable share of this network's keys.</param>
+    private static string ExplainAbsence(ServerOptions options, int holders)
+    {
+        if (holders > 0)
+        {
+            return $"{HumanText.Count(holders, "disk has", "disks have")} a share of the keys, but no two shares fit together. "
+                + "Add more disks.";
+        }
+
+        int devices = RecoveryFolder.List(options).DistinctBy(folder => options.Hardware.FindMount(folder.Disk).Disk).Count();
+        return devices < RecoveryBody.SharesNeeded
+            ? "The keys are not on the disks, because their shares need two separate disks besides that of the data folder."
+            : "No disk has a readable share of the keys. The server writes shares only with --keys-on-disks true.";
     }
 
     private static async Task<List<KeyShare>> ReadAsync(RecoveryFolder folder, string network, ProgressLog progress)
