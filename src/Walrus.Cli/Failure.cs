@@ -18,6 +18,9 @@ internal sealed record Failure(string Message, string Next)
     private const int ExistsOnUnix = 17;
     private const int ExistsOnWindows = unchecked((int)0x80070050);
 
+    public static string TemporaryFolderAdvice =>
+        $"Set {(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} to a writable folder with enough free space.";
+
     /// <summary>
     /// Translates an exception into a message for the user, or returns null if the exception indicates a bug in this program.
     /// </summary>
@@ -30,9 +33,8 @@ internal sealed record Failure(string Message, string Next)
         UpgradeRequiredException later => new Failure(later.Message, "Nothing is known to be wrong with the ledger."),
         ProtocolException invalid => new Failure(invalid.Message, "The input is damaged, or of the wrong type. Fetch it again."),
         OperationCanceledException => new Failure("Interrupted before the end.", "Run the command again to start over."),
-        IOException or UnauthorizedAccessException when TemporaryFile.IsNamedIn(exception) => new Failure(
-            $"The temporary folder cannot be written. {exception.Message}",
-            $"Set {(OperatingSystem.IsWindows() ? "TMP" : "TMPDIR")} to a writable folder with enough free space."),
+        IOException or UnauthorizedAccessException when TemporaryFile.IsNamedIn(exception) =>
+            new Failure($"The temporary folder cannot be written. {exception.Message}", TemporaryFolderAdvice),
         UnauthorizedAccessException denied => new Failure(denied.Message, "Check the permissions of the file and its folder."),
         InvalidDataException damaged => new Failure(damaged.Message, "Restore the file, or choose another one."),
         FolderException folder => new Failure(folder.Message, folder.Advice),

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
+using Walrus.Client.Files;
 using Walrus.Client.Http;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
@@ -42,8 +43,12 @@ internal static class S3Command
             HelpName = "sh|powershell",
         }.Accept(static text => text is "sh" or "powershell", "sh or powershell");
         return new Command("env", "Prints the variables for SDKs, aws, s5cmd, mc and rclone: eval \"$(walrus s3 env)\".") { shell }
-            .Locates(
-                console, (server, _, parsed, _) => Task.FromResult(server.Export(forPowerShell: parsed.GetValue(shell) == "powershell")));
+            .Locates(console, (server, _, parsed, _) =>
+            {
+                foreach (string note in ImageContainer.IsRunning ? server.ListNotesForHost() : [])
+                    console.Error.WriteLine(note);
+                return Task.FromResult(server.Export(forPowerShell: parsed.GetValue(shell) == "powershell"));
+            });
     }
 
     private static Command CreateBucket(CommandConsole console)

@@ -39,6 +39,15 @@ internal sealed class S3Environment
     /// <summary>The file of the server's self-signed certificate.</summary>
     private string? SelfSigned { get; init; }
 
+    /// <summary>Lists what the user of a container must know to use the variables outside it.</summary>
+    public IEnumerable<string> ListNotesForHost()
+    {
+        if (LocalEndpoint?.Port == _endpoint.Port && _endpoint.IsLoopback)
+            yield return $"Note: {Url} is the address in the container. If you publish another, start the server with --s3-url.";
+        if (SelfSigned is not null)
+            yield return $"Note: Clients must trust the server's authority. Copy it out of {Path.GetDirectoryName(SelfSigned)}.";
+    }
+
     private string Url => _endpoint.GetLeftPart(UriPartial.Authority);
 
     // If these are left over from another provider, they would override the exported variables or be sent along with them.
@@ -62,9 +71,9 @@ internal sealed class S3Environment
     ];
 
     // The Walrus CLI and Go tools read SSL_CERT_FILE, while the AWS CLI and boto3 read REQUESTS_CA_BUNDLE. AWS_CA_BUNDLE is not used,
-    // because it breaks older versions of rclone.
+    // because it breaks older versions of rclone. The files of a container are of no use to the tools, which run outside it.
     private (string, string)[] TrustedAuthorities => field ??=
-        _endpoint.Scheme != Uri.UriSchemeHttps ? []
+        _endpoint.Scheme != Uri.UriSchemeHttps || ImageContainer.IsRunning ? []
         : SelfSigned is not null ? Trust(SelfSigned)
         : Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { Length: > 0 } file ? [("REQUESTS_CA_BUNDLE", Path.GetFullPath(file))]
         : [];

@@ -26,7 +26,7 @@ internal sealed class S3Locator
     private readonly Option<string> _data =
         new Option<string>("--data")
         {
-            Description = "Data folder of the server; ./data, or else that of `walrus serve`, if no server is named.",
+            Description = "Data folder of the server; ./data, Walrus__Data or that of `walrus serve`, if no server is named.",
             HelpName = "DIR",
         }.Accept(static text => text.Length > 0, "a folder");
 
@@ -77,7 +77,7 @@ internal sealed class S3Locator
                 await QueryAsync(new Uri($"{url.TrimEnd('/')}/dev/v1/s3"), network, console.Clock, cancellationToken));
 
         ServedFolder? served = FindServed(parsed);
-        string file = Path.Combine(served?.Root ?? parsed.GetValue(_data) ?? "data", "s3.env");
+        string file = Path.Combine(served?.Root ?? parsed.GetValue(_data) ?? ServedFolder.Implied, "s3.env");
         try
         {
             return S3Environment.Parse($"'{file}'", TextFile.Decode(await File.ReadAllBytesAsync(file, cancellationToken)), served);

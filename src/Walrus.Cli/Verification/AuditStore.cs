@@ -19,9 +19,22 @@ internal sealed class AuditStore(CommandConsole console) : IDisposable
             return new LedgerAudit(genesis);
         }
 
-        _store = new ScratchStateStore(Directory.CreateTempSubdirectory("walrus-verify-").FullName);
+        _store = new ScratchStateStore(CreateFolder());
         return new LedgerAudit(_store.Options, genesis);
     }
 
     public void Dispose() => _store?.Dispose();
+
+    private static string CreateFolder()
+    {
+        try
+        {
+            return Directory.CreateTempSubdirectory("walrus-verify-").FullName;
+        }
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
+        {
+            throw new CommandFailedException(
+                $"The temporary folder {Path.GetTempPath()} cannot be written. {ex.Message}", Failure.TemporaryFolderAdvice);
+        }
+    }
 }

@@ -16,8 +16,14 @@ internal sealed record ServedFolder(string Root)
     // The default data folder of servers that are not started by walrus serve.
     private const string LocalRoot = "data";
 
-    /// <summary>The folder that <c>walrus serve</c> uses without <c>--data</c>.</summary>
-    public static ServedFolder Default
+    private const string DataVariable = "Walrus__Data";
+
+    /// <summary>The folder that <c>walrus serve</c> uses without <c>--data</c>. In the image, it may be on a volume.</summary>
+    public static ServedFolder Default =>
+        OfUser is var own && own.HasSettings ? own : FindOnVolume(static folder => folder.HasSettings) ?? own;
+
+    /// <summary>The default folder of this user on this machine.</summary>
+    public static ServedFolder OfUser
     {
         get
         {
@@ -31,6 +37,13 @@ internal sealed record ServedFolder(string Root)
 
     /// <summary>Whether <c>./data</c> belongs to a server. Commands then prefer it to <see cref="Default"/>.</summary>
     public static bool IsLocalRootUsed => Path.Exists(Path.Combine(LocalRoot, "keys")) || Path.Exists(Path.Combine(LocalRoot, "s3.env"));
+
+    /// <summary>The data folder that commands use without <c>--data</c>, whichever way its server was started. It may not exist.</summary>
+    public static string Implied =>
+        IsLocalRootUsed ? LocalRoot
+        : Environment.GetEnvironmentVariable(DataVariable)?.Trim() is { } given && Directory.Exists(given) ? given
+        : Default is { HasSettings: true } served ? served.Root
+        : FindOnVolume(static folder => File.Exists(folder.AddressFile))?.Root ?? LocalRoot;
 
     public string KeysFolder => Path.Combine(Root, "keys");
 
@@ -51,14 +64,14 @@ internal sealed record ServedFolder(string Root)
     public bool HasSettings => File.Exists(SettingsFile);
 
     /// <summary>
-    /// Returns the data folder that a command should use, or null if <c>walrus serve</c> has not initialized that folder.
+    /// Returns the data folder that a command should use, or null if <c>walrus serve</c> has not initialized that folder. In the image,
+    /// the folder of any server that has recorded its addresses will do.
     /// </summary>
     /// <param name="data">The value of <c>--data</c>, or null if it was not given.</param>
     public static ServedFolder? Find(string? data)
     {
-        data ??= IsLocalRootUsed ? LocalRoot : null;
-        ServedFolder folder = data is null ? Default : new ServedFolder(Path.GetFullPath(data));
-        return folder.HasSettings ? folder : null;
+        ServedFolder folder = new(Path.GetFullPath(data ?? Implied));
+        return folder.HasSettings || (ImageContainer.IsRunning && File.Exists(folder.AddressFile)) ? folder : null;
     }
 
     /// <summary>
@@ -72,4 +85,11 @@ internal sealed record ServedFolder(string Root)
         return ServedAddresses.TryParse(TextFile.Read(AddressFile))
             ?? throw new InvalidDataException($"{AddressFile} is damaged. The server writes it again when it starts.");
     }
+
+    /// <summary>In the image, returns the only matching folder on the container's volumes, or else null.</summary>
+    private static ServedFolder? FindOnVolume(Func<ServedFolder, bool> matches) =>
+        ImageContainer.IsRunning
+            && ImageContainer.ListDataFolders().Select(static root => new ServedFolder(root)).Where(matches).ToArray() is [var only]
+            ? only
+            : null;
 }

@@ -98,7 +98,10 @@ export function acceptFiles(zone, page) {
     if (!signal.aborted) await new Promise(resolve => { request.onloadend = resolve; request.send(file); });
     if (request.status === 200) return;
     if (signal.aborted) throw new Error('Stopped.');
-    if (request.status === 0) throw new Error('The connection from this browser to S3 failed. Behind a proxy, the server needs --s3-url.');
+    if (request.status === 0) {
+      throw new Error(
+        'The connection from this browser to S3 failed. Behind a proxy, or published on another port, the server needs --s3-url.');
+    }
     const field = name => request.responseXML?.querySelector(name)?.textContent;
     throw new Error(field('Code') ? `${field('Code')}: ${field('Message')}` : `HTTP ${request.status}`);
   }

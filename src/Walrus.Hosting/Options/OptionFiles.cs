@@ -2,6 +2,7 @@ using Walrus.Client.Files;
 using Walrus.Client.Text;
 using Walrus.Core.Files;
 using Walrus.Gateway.Administration;
+using Walrus.Hosting.Serving;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Hosting.Options;
@@ -15,6 +16,9 @@ internal static class OptionFiles
     {
         if (File.Exists(folder))
             throw new OptionException($"--data {folder}: this is a file. Expected a folder, or a name for a new one.");
+        if (ImageContainer.IsRunning)
+            ContainerFolders.RequireUnambiguous(Path.GetFullPath(folder), AppContext.BaseDirectory, root: "/");
+        ContainerFolders.RequireWritable(folder);
         try
         {
             DurableFile.CreateFolder(folder);

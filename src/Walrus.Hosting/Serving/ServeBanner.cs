@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Walrus.Client.Files;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
@@ -59,6 +60,8 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
 
         foreach ((string name, string? value) in ListLines(summary, options.Served, signIn).Where(static line => line.Value is not null))
             await output.WriteLineAsync($"{name,-12} {value!.Visible()}");
+        if (ContainerPorts.Describe(options) is { } ports)
+            await output.WriteLineAsync($"{"ports",-12} {ports}");
         await output.WriteLineAsync("ready");
     }
 
@@ -104,7 +107,9 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
     /// <summary>Returns the name or the address under which other machines most likely reach a listener.</summary>
     private static string FindHost(IPAddress bind, ServeSettings settings, ListenerTls? tls)
     {
-        IPAddress address = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? FindOwnAddress() : bind;
+        // A container's own address changes, and many hosts cannot reach it. They reach its published ports on their loopback.
+        bool isAny = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any);
+        IPAddress address = !isAny ? bind : ImageContainer.IsRunning ? IPAddress.Loopback : FindOwnAddress();
         string? chosen = settings.SelfSigned?.Names.FirstOrDefault(static name => name[0] != '*');
         return chosen is not null && !IPAddress.IsLoopback(bind) ? chosen : tls?.HostFor(address) ?? $"{address}";
     }

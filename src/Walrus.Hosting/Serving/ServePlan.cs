@@ -49,6 +49,9 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         ["dashboard-sign-in"] = "true",
     };
 
+    /// <summary>The folders of the container, or null if the server does not run in the image.</summary>
+    public ContainerFolders? Container { get; init; } = ContainerFolders.OfProcess;
+
     /// <exception cref="OptionException">The request conflicts with the data folder, or an option is invalid.</exception>
     public ServerOptions Make()
     {
@@ -167,13 +170,25 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         string? data = request.Options.GetValueOrDefault(OptionTable.Data.Option.Name) ?? configuration[OptionTable.Data.Option.Key];
         if (data is not null && data.Trim() is "" or "memory")
             throw new OptionException("--data: `walrus serve` needs a folder.");
-        ServedFolder folder = data is null ? ServedFolder.Default : new ServedFolder(DiskFolders.Normalize(data.Trim()));
+        ServedFolder folder = data is null ? ChooseDefaultFolder() : new ServedFolder(DiskFolders.Normalize(data.Trim()));
 
         // Check access now, so that an unreadable folder is not mistaken for a new one.
         if (Path.Exists(folder.Root))
             OptionFiles.PrepareDataFolder(folder.Root);
         return folder;
     }
+
+    private ServedFolder ChooseDefaultFolder()
+    {
+        if (Container is null || request.Disks is [] || request.Disks.Any(string.IsNullOrWhiteSpace))
+            return ServedFolder.Default;
+        string[] disks = ExpandDisks();
+        ServedFolder folder = Container.Choose(disks);
+        Container.RequireOwnDisk(folder, disks);
+        return folder;
+    }
+
+    private string[] ExpandDisks() => [.. request.Disks.SelectMany(DiskPatterns.Expand).Select(DiskFolders.Normalize)];
 
     /// <summary>
     /// Whether the only disk is given as a relative path, as in <c>walrus serve ./objects</c>. A new server uses that folder wherever it
@@ -193,7 +208,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
                 + "For an existing one, name its folder with --data.");
         }
 
-        string[] disks = [.. request.Disks.SelectMany(DiskPatterns.Expand).Select(DiskFolders.Normalize)];
+        string[] disks = ExpandDisks();
         if (disks.CountBy(static disk => disk).FirstOrDefault(static disk => disk.Value > 1).Key is { } repeated)
             throw new OptionException($"{repeated} is named twice.");
 
@@ -201,6 +216,10 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         // later check reports that.
         if (before is null && !IsLocalFolder(disks) && !disks.Any(static disk => Directory.Exists(new RecoveryFolder(disk).Copy)))
             RequireMounted(disks);
+
+        // An existing server can run with a disk that it cannot write to.
+        if (before is null)
+            Array.ForEach(disks, ContainerFolders.RequireWritable);
         if (disks.Length < before?.Disks.Length && !request.RemovesDisks)
         {
             throw new OptionException(

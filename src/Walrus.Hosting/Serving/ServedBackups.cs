@@ -32,7 +32,10 @@ internal static class ServedBackups
     {
         bool isServed = MayUseDefault(options, configuration)
             && (archive?.ReadKeys() ?? await ReadSharedKeysAsync(options)).ContainsKey(ServedFolder.SettingsName);
-        return isServed ? options with { DataFolder = ServedFolder.Default.Root, KeysFolder = ServedFolder.Default.KeysFolder } : options;
+        if (!isServed)
+            return options;
+        ServedFolder folder = (options.Disks is { } disks ? ContainerFolders.OfProcess?.Choose(disks) : null) ?? ServedFolder.Default;
+        return options with { DataFolder = folder.Root, KeysFolder = folder.KeysFolder };
     }
 
     /// <summary>Takes the list of disks from the settings on the disks, because a data folder that was put back may lack some.</summary>

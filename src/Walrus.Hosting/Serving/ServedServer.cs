@@ -59,10 +59,15 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
     {
         Settings.Save(Folder);
         options.Tls?.Renew?.Invoke(Started);
+        SaveAddresses(Folder, options);
+    }
 
+    /// <summary>Tells the commands on this machine how to reach a server.</summary>
+    public static void SaveAddresses(ServedFolder folder, ServerOptions options)
+    {
         Uri gateway = LocalUrl(options.Bind, options.GatewayPort, usesTls: options is { Tls: not null, HasPrivateGateway: false });
         Uri s3 = LocalUrl(options.S3Address, options.S3Port ?? ServerOptions.DefaultS3Port, usesTls: options.Tls is not null);
-        PrivateFile.Write(Folder.AddressFile, new ServedAddresses(gateway, s3, options.Tls?.Certificate).Format());
+        PrivateFile.Write(folder.AddressFile, new ServedAddresses(gateway, s3, options.Tls?.Certificate).Format());
     }
 
     private static Uri LocalUrl(IPAddress bind, int port, bool usesTls) =>

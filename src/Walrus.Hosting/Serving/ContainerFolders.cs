@@ -1,0 +1,118 @@
+using Walrus.Client.Files;
+using Walrus.Hosting.Hardware;
+using Walrus.Hosting.Options;
+using Walrus.Storage.Devices;
+
+namespace Walrus.Hosting.Serving;
+
+/// <summary>Keeps a server's files out of the layer of its container, which is deleted with the container.</summary>
+/// <param name="home">The data folder that <c>walrus serve</c> would use by default outside a container.</param>
+internal sealed class ContainerFolders(ServedFolder home, Func<string, Mount> findMount)
+{
+    /// <summary>The folders of this process, or null if it does not run in the image.</summary>
+    public static ContainerFolders? OfProcess => ImageContainer.IsRunning ? new ContainerFolders(ServedFolder.OfUser, Mount.Of) : null;
+
+    /// <summary>In the image, refuses a folder that this process can neither write to nor create.</summary>
+    /// <exception cref="OptionException">The message says how to make the folder writable.</exception>
+    public static void RequireWritable(string folder)
+    {
+        if (!ImageContainer.IsRunning)
+            return;
+        string existing = Path.GetFullPath(folder);
+        while (!Directory.Exists(existing))
+            existing = Path.GetDirectoryName(existing)!;
+        bool isDenied = ImageContainer.IsDenied(existing);
+        if (!isDenied && !ImageContainer.IsReadOnly(existing))
+            return;
+
+        (uint user, uint group) = ImageContainer.Identity;
+        throw new OptionException(
+            Mount.Of(existing) is not { Point: not "/" } mount
+                ? $"User {user} cannot write to {folder}, and nothing is mounted there. Mount a volume, as in `-v walrus:/data`, and "
+                    + "name it with `serve /data` or `--data /data`."
+            : isDenied
+                ? $"The server runs as user {user}, who may not write to {existing}. On the host, run `chown -R {user}:{group} FOLDER` "
+                    + $"for the folder that is mounted at {mount.Point}, or start the container with the --user that owns it."
+            : $"{mount.Point} is mounted read-only, but the server must write to {folder}.");
+    }
+
+    /// <summary>Chooses the data folder for these disks if <c>--data</c> is not given. An existing server keeps its folder.</summary>
+    /// <exception cref="OptionException">The server is new, and several disks could hold the folder.</exception>
+    public ServedFolder Choose(IReadOnlyList<string> disks)
+    {
+        ServedFolder[] onDisks = [.. disks.Select(static disk => new ServedFolder(Path.Combine(disk, ImageContainer.DataFolderName)))];
+        if (onDisks.Prepend(home).FirstOrDefault(static folder => folder.HasSettings) is { } existing)
+            return existing;
+        if (Lasts(home.Root) || disks.All(IsInLayer))
+            return home;
+        return onDisks is [var only] ? only : throw new OptionException(
+            "The keys and names would be kept inside this container, and all objects would be lost with it. Mount a volume for them, and "
+            + $"name it with --data, as in `-v walrus:/data` and `--data /data`. {DescribeCopy("/data")} Then use `--data /data/server`.");
+    }
+
+    /// <summary>Refuses to found a server on a disk whose data folder was left in another container.</summary>
+    /// <exception cref="OptionException">The disk holds slivers, but not the data folder that <see cref="Choose"/> has chosen.</exception>
+    public void RequireOwnDisk(ServedFolder folder, IReadOnlyList<string> disks)
+    {
+        if (folder == home || Directory.Exists(folder.Root) || disks is not [var disk] || !Directory.Exists(disk))
+            return;
+        RequireWritable(disk);
+        if (!DiskFolders.IsBlank(disk))
+        {
+            throw new OptionException(
+                $"{disk} belongs to a server whose data folder is not there. Name that folder with --data. {DescribeCopy(disk)} "
+                + "Nothing was changed.");
+        }
+    }
+
+    /// <summary>
+    /// Warns of folders that do not last, and prepares the data folder for the commands that run in the container. A failure does not stop
+    /// the server, because one with a full disk can still serve reads.
+    /// </summary>
+    public void Settle(ServerOptions options, TextWriter error)
+    {
+        if (DescribeRisk(options) is { } risk)
+            error.WriteLine($"Warning: {risk}");
+        if (options.DataFolder is not { } data)
+            return;
+        try
+        {
+            ImageContainer.ProvideTemporaryFolder(Path.GetFullPath(data), creates: true);
+            if (options.Served is null && (options.Roles & (ServerRoles.Gateway | ServerRoles.S3)) != 0)
+                ServedServer.SaveAddresses(new ServedFolder(data), options);
+        }
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
+        {
+            error.WriteLine($"Warning: `walrus` may not work in this container, because {data} cannot be written: {ex.Message}");
+        }
+    }
+
+    /// <summary>Returns a warning if a folder of the server is deleted with the container, or else null.</summary>
+    public string? DescribeRisk(ServerOptions options)
+    {
+        string[] folders = options.DataFolder is { } data ? [data, .. options.Disks ?? []] : [];
+        return Array.FindAll(folders, folder => !Lasts(folder)).Distinct().ToArray() is [_, ..] fleeting
+            ? $"No volume is mounted for {string.Join(" and ", fleeting)}, so this server's data is lost when the container is removed."
+            : null;
+    }
+
+    /// <summary>
+    /// Refuses to found a server in /app if a relative path means an existing one in the root. The program moves from the root to /app, and
+    /// cannot tell whether the operator has chosen the root as the working folder.
+    /// </summary>
+    /// <exception cref="OptionException">The other folder has a server's keys.</exception>
+    public static void RequireUnambiguous(string data, string programs, string root)
+    {
+        string other = Path.Combine(root, Path.GetRelativePath(programs, data));
+        bool isNew = data.StartsWith(programs, StringComparison.Ordinal) && !Directory.Exists(data);
+        if (isNew && Directory.Exists(new ServedFolder(other).KeysFolder))
+            throw new OptionException($"There is no server in {data}, but there is one in {other}. Name it with --data {other}.");
+    }
+
+    private string DescribeCopy(string volume) =>
+        $"If an older container OLD has the data folder, stop it, and run `docker cp OLD:{home.Root} - | docker cp - OLD:{volume}`.";
+
+    private bool IsInLayer(string folder) => findMount(folder).Point == "/";
+
+    private bool Lasts(string folder) => findMount(folder) is { Point: not "/", Source: not ("tmpfs" or "shm") };
+}
