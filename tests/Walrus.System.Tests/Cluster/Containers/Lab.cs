@@ -64,7 +64,11 @@ public sealed class Lab : IAsyncLifetime
     public Task<string> LoadImageAsync() => Once("clone", async () =>
     {
         // Only the machine can download packages.
-        await RunOutsideAsync("dotnet restore src/Walrus.Server; dotnet restore src/Walrus.Cli");
+        await RunOutsideAsync("""
+            dotnet restore src/Walrus.Server
+            dotnet restore src/Walrus.Cli
+            dotnet restore src/Walrus.Server/Image/Precompile.proj --use-current-runtime
+            """);
         await RunAsync("dotnet publish src/Walrus.Server -t:PublishContainer");
         return $"walrus-server:{typeof(Hosting.WalrusServer).Assembly.GetName().Version!.ToString(3)}";
     });
