@@ -21,10 +21,11 @@ jobs:
       suites: ${{ steps.list.outputs.suites }}
     steps:
       - uses: actions/checkout@v4
+      # The suite of containers needs cgroup v1, which these runners lack.
       - id: list
         run: |
           bash ./test suites >table
-          echo "suites=$(sed '1d; $d; s/ .*//' table | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+          echo "suites=$(sed '1d; $d; /^containers /d; s/ .*//' table | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
   suite:
     name: ${{ matrix.suite }}

@@ -38,7 +38,7 @@ spec:
       labels:
         app: gateway
     spec:
-      # 5 seconds for new requests to stop, and 10 for the server to drain.
+      # 5 seconds for new requests to stop, and 20 for the server to drain and stop.
       terminationGracePeriodSeconds: 25
       topologySpreadConstraints:
         - maxSkew: 1

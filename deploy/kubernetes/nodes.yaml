@@ -42,7 +42,7 @@ spec:
       labels:
         app: node
     spec:
-      # The server drains and stops within 10 seconds.
+      # A storage node has no clients to drain, and stops within 15 seconds.
       terminationGracePeriodSeconds: 20
       topologySpreadConstraints:
         - maxSkew: 1

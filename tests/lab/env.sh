@@ -8,8 +8,8 @@ export PATH=$tools/bin:$PATH
 export DOCKER_HOST=unix://$LAB/machine/docker.sock DOCKER_CONFIG=$LAB/home/.docker KUBECONFIG=$LAB/machine/kubernetes/config
 export DOTNET_CLI_HOME=${DOTNET_CLI_HOME:-$HOME} NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} HOME=$LAB/home
 export ContainerBaseImage=localhost:5000/base:1 SDK_CONTAINER_INSECURE_REGISTRIES=localhost:5000
-# The lab has no route out, and a build server that started there must not serve later builds.
-export NuGetAudit=false MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=true
+# The lab has no route out, and an MSBuild node that started there must not serve later builds.
+export NuGetAudit=false MSBUILDDISABLENODEREUSE=1 DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=true
 export DOTNET_CLI_TELEMETRY_OPTOUT=true ASPIRE_CLI_TELEMETRY_OPTOUT=true ASPIRE_VERSION_CHECK_DISABLED=true
 export features__updateNotificationsEnabled=false ASPIRE_CONSOLE_WIDTH=500 NO_COLOR=1 AWS_EC2_METADATA_DISABLED=true
 unset DOCKER_CONTEXT "${!HELM_@}" "${!XDG_@}" AWS_PROFILE {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY

@@ -9,10 +9,10 @@ public sealed class ChartTests
     [Fact]
     public async Task Encodings_are_validated_and_passed_to_the_gateways()
     {
-        V1StatefulSet gateways = await RenderAsync("walrus-gateway", "s3.encoding=compact,s3.buckets={photos,site+encoding=full}");
+        V1StatefulSet gateways = await RenderAsync("walrus-gateway", "s3.encoding=balanced,s3.buckets={photos+undo=7d,site+encoding=full}");
 
-        Assert.Equal("compact", ValueOf(gateways, "Walrus__S3Encoding"));
-        Assert.Equal("photos,site+encoding=full", ValueOf(gateways, "Walrus__S3Buckets"));
+        Assert.Equal("balanced", ValueOf(gateways, "Walrus__S3Encoding"));
+        Assert.Equal("photos+undo=7d,site+encoding=full", ValueOf(gateways, "Walrus__S3Buckets"));
         await Assert.ThrowsAsync<DistributedApplicationException>(() => RenderAsync("walrus-gateway", "s3.encoding=small"));
     }
 
@@ -30,9 +30,9 @@ public sealed class ChartTests
             pod.Containers[0].Env.Single(variable => variable.Name == $"{Gallery}SecretKey").ValueFrom.SecretKeyRef;
         Assert.Equal(("gallery-s3", "AWS_SECRET_ACCESS_KEY"), (secret.Name, secret.Key));
         Assert.Equal(("photos,site", "true"), (ValueOf(gateways, $"{Gallery}Buckets"), ValueOf(gateways, $"{Gallery}ReadOnly")));
-        Assert.Equal(["certificate", "backup-s3"], pod.Volumes.Select(static volume => volume.Secret.SecretName));
-        V1KeyToPath policy = Assert.Single(pod.Volumes[1].Secret.Items);
-        string folder = pod.Containers[0].VolumeMounts.Single(mount => mount.Name == pod.Volumes[1].Name).MountPath;
+        Assert.Equal([null, "certificate", "backup-s3"], pod.Volumes.Select(static volume => volume.Secret?.SecretName));
+        V1KeyToPath policy = Assert.Single(pod.Volumes[2].Secret.Items);
+        string folder = pod.Containers[0].VolumeMounts.Single(mount => mount.Name == pod.Volumes[2].Name).MountPath;
         Assert.Equal(("rules", $"{folder}/{policy.Path}"), (policy.Key, ValueOf(gateways, "Walrus__S3Keys__backup__PolicyFile")));
         await Assert.ThrowsAsync<DistributedApplicationException>(
             () => RenderAsync("walrus-gateway", "s3.keys.app.secretName=app,s3.keys.app.bucket=photos"));
@@ -77,6 +77,66 @@ public sealed class ChartTests
 
         Assert.Equal("/_walrus/health", s3.GetAnnotation("service.beta.kubernetes.io/azure-load-balancer-health-probe-request-path"));
         Assert.Equal("kept", s3.GetAnnotation("own"));
+    }
+
+    [Theory]
+    [InlineData("", "90s", 115)]
+    [InlineData("drainSeconds=600", "600s", 625)]
+    public async Task The_grace_period_follows_the_drain(string values, string drain, long grace)
+    {
+        foreach (V1StatefulSet set in new[] { await RenderAsync("walrus-node", values), await RenderAsync("walrus-gateway", values) })
+            Assert.Equal((drain, grace), (ValueOf(set, "Walrus__Drain"), set.Spec.Template.Spec.TerminationGracePeriodSeconds));
+    }
+
+    [Fact]
+    public async Task A_drain_among_the_settings_is_refused_because_the_grace_period_would_cut_it()
+    {
+        Exception refusal =
+            await Assert.ThrowsAsync<DistributedApplicationException>(() => RenderAsync("walrus-node", "settings.Walrus__Drain=10m"));
+
+        Assert.Contains("set drainSeconds instead", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Every_container_has_a_read_only_root_and_a_temporary_folder()
+    {
+        V1PodSpec[] pods =
+        [
+            .. (await Chart.RenderAsync<V1StatefulSet>("")).Select(static set => set.Spec.Template.Spec),
+            .. (await Chart.RenderAsync<V1Pod>("")).Select(static test => test.Spec),
+        ];
+
+        Assert.Equal(4, pods.Length);
+        Assert.All(pods, static pod =>
+        {
+            Assert.True(pod.Containers[0].SecurityContext.ReadOnlyRootFilesystem);
+            string temporary = pod.Containers[0].VolumeMounts.Single(static mount => mount.MountPath == "/tmp").Name;
+            Assert.NotNull(pod.Volumes.Single(volume => volume.Name == temporary).EmptyDir);
+        });
+        Assert.Null((await RenderAsync("walrus-postgres", "database.readOnlyRoot=false")).Spec.Template.Spec.Volumes);
+    }
+
+    [Fact]
+    public async Task Network_policies_admit_only_the_release_and_the_listed_clients()
+    {
+        Assert.Empty(await Chart.RenderAsync<V1NetworkPolicy>(""));
+        const string Values = "networkPolicy.enabled=true,networkPolicy.s3Clients[0].ipBlock.cidr=10.0.0.0/8";
+        V1NetworkPolicy[] policies = await Chart.RenderAsync<V1NetworkPolicy>(Values);
+        IDictionary<string, string>[] servers =
+            [.. (await Chart.RenderAsync<V1StatefulSet>(Values)).Select(static set => set.Spec.Template.Metadata.Labels)];
+        IDictionary<string, string> test = Assert.Single(await Chart.RenderAsync<V1Pod>(Values)).Metadata.Labels;
+
+        Assert.All(servers, server => Assert.Single(policies, policy => Selects(policy.Spec.PodSelector, server)));
+        Assert.All(policies, policy =>
+        {
+            V1LabelSelector release = Assert.Single(policy.Spec.Ingress[0].FromProperty).PodSelector;
+            Assert.Contains("app.kubernetes.io/instance", release.MatchLabels);
+            Assert.All(servers.Append(test), pod => Assert.True(Selects(release, pod)));
+        });
+        V1NetworkPolicyIngressRule clients = Assert.Single(policies.SelectMany(static policy => policy.Spec.Ingress.Skip(1)));
+        Assert.Equal(("10.0.0.0/8", "31417"), (Assert.Single(clients.FromProperty).IpBlock.Cidr, Assert.Single(clients.Ports).Port.Value));
+
+        static bool Selects(V1LabelSelector selector, IDictionary<string, string> labels) => selector.MatchLabels.All(labels.Contains);
     }
 
     private static async Task<V1StatefulSet> RenderAsync(string name, string values) =>

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Walrus.Support.Hosts;
 
 namespace Walrus.AppHost.Tests.Deploying;
@@ -6,7 +5,7 @@ namespace Walrus.AppHost.Tests.Deploying;
 /// <summary>An isolated host with an API server, the StatefulSet controller, two registries and the Aspire CLI.</summary>
 internal sealed class TestCluster(TestHost host)
 {
-    public const string Registry = "localhost:22500", LockedRegistry = "localhost:22501", ApiProxy = "http://127.0.0.1:22502";
+    public const string Registry = "localhost:22500", LockedRegistry = "localhost:22501";
     private const string ManifestType = "application/vnd.docker.distribution.manifest.v2+json";
 
     public TestHost Host => host;
@@ -19,14 +18,12 @@ internal sealed class TestCluster(TestHost host)
         await cluster.StartRegistryAsync(LockedRegistry, "auth: {htpasswd: {realm: test, path: ./htpasswd}}");
         await HostKubernetes.StartApiServerAsync(host);
         string config = $"--kubeconfig={host.Folder}/kubeconfig";
-        host.Start([$"{HostKubernetes.Tools}/kubectl", config, "proxy", "--address=127.0.0.1", $"--port={new Uri(ApiProxy).Port}"]);
         host.Start(
         [
             $"{HostKubernetes.Tools}/kube-controller-manager", config,
             "--controllers=statefulset,serviceaccount", "--leader-elect=false", "--secure-port=0",
         ]);
         await cluster.PushBaseImageAsync();
-        await host.RunAsync($"curl -fsS --retry 60 --retry-delay 1 --retry-connrefused {ApiProxy}/version");
         return cluster;
     }
 
@@ -63,19 +60,6 @@ internal sealed class TestCluster(TestHost host)
             -o jsonpath='{range .items[*]}{.metadata.name} {.metadata.uid} {.metadata.generation} {.data}{"\n"}{end}'
         """);
 
-    /// <summary>Unpacks an image from the registry, and returns its entry point.</summary>
-    public async Task<string[]> PullAsync(string image)
-    {
-        Assert.StartsWith($"{Registry}/", image, StringComparison.Ordinal);
-        string[] nameAndTag = image[Registry.Length..].Split(':');
-        string url = $"http://{Registry}/v2{nameAndTag[0]}", root = Path.Combine(host.Folder, nameAndTag[1]);
-        JsonNode manifest = JsonNode.Parse(await host.RunAsync($"curl -fsS -H 'Accept: {ManifestType}' {url}/manifests/{nameAndTag[1]}"))!;
-        foreach (JsonNode? layer in Directory.Exists(root) ? [] : manifest["layers"]!.AsArray())
-            await host.RunAsync($"mkdir -p {root}; curl -fsS {url}/blobs/{layer!["digest"]} | tar -xz -C {root}");
-        JsonNode settings = JsonNode.Parse(await host.RunAsync($"curl -fsS {url}/blobs/{manifest["config"]!["digest"]}"))!["config"]!;
-        return [.. settings["Entrypoint"]!.AsArray().Select(word => Path.IsPathRooted($"{word}") ? $"{root}{word}" : $"{word}")];
-    }
-
     private async Task StartRegistryAsync(string address, string access)
     {
         string port = address.Split(':')[1];
@@ -90,7 +74,7 @@ internal sealed class TestCluster(TestHost host)
         await host.RunAsync($"curl -sS --retry 60 --retry-delay 1 --retry-connrefused http://127.0.0.1:{port}/v2/");
     }
 
-    /// <summary>Pushes a base image with one empty layer. The pods use this machine's runtime.</summary>
+    /// <summary>Pushes a base image with one empty layer.</summary>
     private Task<string> PushBaseImageAsync() => host.RunAsync($$$"""
         digest() { echo sha256:$(sha256sum $1 | cut -c-64); }
         push() {

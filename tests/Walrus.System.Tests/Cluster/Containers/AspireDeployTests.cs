@@ -35,7 +35,7 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
     public async Task A_deployment_starts_without_restarts_serves_a_browser_and_can_be_repeated()
     {
         await lab.LoadImageAsync();
-        await lab.RunOutsideAsync("dotnet restore AppHost");
+        await lab.RunOutsideAsync("dotnet build AppHost");
 
         string printed = await DeployAsync(Values, LabKubernetes.Commands(Page, "Deploy"));
         await cluster.AssertNoContainerHasRestartedAsync();
@@ -109,7 +109,7 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
             Assert.Matches(@"(?m)^\S+ / \S+ ro,", await cluster.KubectlAsync($"exec {pod} -- cat /proc/mounts"));
         await cluster.KubectlAsync("exec walrus-node-1 -- ls /disk-0/slivers/disk.id");
         Assert.Contains("AWS_SECRET_ACCESS_KEY", await cluster.KubectlAsync("exec walrus-gateway-0 -- walrus s3 env"), StringComparison.Ordinal);
-        Assert.StartsWith("Healthy", await cluster.KubectlAsync("exec walrus-gateway-0 -- walrus status"), StringComparison.Ordinal);
+        Assert.Matches("^status +Healthy", await cluster.KubectlAsync("exec walrus-gateway-0 -- walrus status"));
         await AssertHelmTestPassesAsync();
     }
 
