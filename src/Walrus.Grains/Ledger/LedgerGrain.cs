@@ -21,38 +21,44 @@ internal sealed class LedgerGrain(
     : Grain, ILedgerGrain, IDecidedBlocks
 {
     private readonly string _host = $"{self.DnsHostName} ({self.SiloAddress.Endpoint})";
-    private LedgerOrdering _ordering = null!;
+    private LedgerOrdering? _ordering;
 
     /// <summary>
-    /// Returns immediately, because activation has a time limit and catching up with a long journal can take arbitrarily long.
+    /// The first call starts the orderer. <see cref="Grain.OnActivateAsync"/> must not, because Orleans skips
+    /// <see cref="OnDeactivateAsync"/> for a grain that it drops during its activation, whose orderer would then keep the journal's lock.
     /// </summary>
-    public override Task OnActivateAsync(CancellationToken cancellationToken)
-    {
-        _ordering = LedgerOrdering.Start(journal, founding, replica, clock, options, logger, probe, pool);
-        LeaveWhenOverAsync().Ignore();
-        return Task.CompletedTask;
-    }
+    private LedgerOrdering Ordering => _ordering ??= StartOrdering();
 
-    public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
-        await _ordering.DisposeAsync();
+    public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
+    {
+        if (_ordering is not null)
+            await _ordering.DisposeAsync();
+    }
 
     public async Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
     {
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("order transaction");
-        LedgerSequencer sequencer = await _ordering.GetAsync();
+        LedgerSequencer sequencer = await Ordering.GetAsync();
         return await sequencer.SubmitAsync(submission.SignedTransaction, submission.Fence) with { Orderer = _host };
     }
 
-    public Task<long> GetHeadAsync() => _ordering.GetHeadAsync();
+    public Task<long> GetHeadAsync() => Ordering.GetHeadAsync();
 
-    public async Task<long> AdvanceClockAsync(TimeSpan by) => await (await _ordering.GetAsync()).AdvanceClockAsync(by);
+    public async Task<long> AdvanceClockAsync(TimeSpan by) => await (await Ordering.GetAsync()).AdvanceClockAsync(by);
 
     public async Task<long> AppendDecidedAsync(ulong height, byte[] entry) =>
-        await (await _ordering.GetAsync()).AppendDecidedAsync(height, entry);
+        await (await Ordering.GetAsync()).AppendDecidedAsync(height, entry);
 
-    private async Task LeaveWhenOverAsync()
+    private LedgerOrdering StartOrdering()
     {
-        await _ordering.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        LedgerOrdering ordering = LedgerOrdering.Start(journal, founding, replica, clock, options, logger, probe, pool);
+        LeaveWhenOverAsync(ordering).Ignore();
+        return ordering;
+    }
+
+    private async Task LeaveWhenOverAsync(LedgerOrdering ordering)
+    {
+        await ordering.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         DeactivateOnIdle();
     }
 }

@@ -318,14 +318,21 @@ public sealed class AccountSubmitter
                 if (_replica.Position != still.Position)
                     still = (_replica.Position, _time.GetTimestamp());
                 if (_time.GetElapsedTime(still.Since) > NormalPause)
-                    _replica.RecordSilence(
-                        ex is JournalLockedException ? ex : new TimeoutException($"{Orderer} is unreachable."));
+                    RecordSilence(ex);
                 if (ex is LedgerHaltedException || _time.GetElapsedTime(started) > Limit)
                     throw new LedgerSilentException(ex);
             }
 
             await Task.Delay(RetryPause, _time, cancellationToken);
         }
+    }
+
+    private void RecordSilence(Exception failure)
+    {
+        if (failure is JournalLockedException)
+            _replica.RecordSilence(failure);
+        else
+            _replica.RecordSilence(new TimeoutException($"{Orderer} is unreachable."), lastCall: failure);
     }
 }
 

@@ -15,6 +15,8 @@ internal sealed class HinderedJournal(ILedgerJournal? inner = null) : ILedgerJou
 
     public Func<Task> BeforeRead { get; set; } = static () => Task.CompletedTask;
 
+    public Action AfterRelease { get; set; } = static () => { };
+
     public async ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default)
     {
         await BeforeAcquire().WaitAsync(cancellationToken);
@@ -28,7 +30,11 @@ internal sealed class HinderedJournal(ILedgerJournal? inner = null) : ILedgerJou
         return await _inner.AppendAsync(expectedPosition, records, cancellationToken);
     }
 
-    public ValueTask ReleaseWriterAsync() => _inner.ReleaseWriterAsync();
+    public async ValueTask ReleaseWriterAsync()
+    {
+        await _inner.ReleaseWriterAsync();
+        AfterRelease();
+    }
 
     public async IAsyncEnumerable<JournalRecord> ReadAsync(
         long from, [EnumeratorCancellation] CancellationToken cancellationToken = default)

@@ -79,8 +79,14 @@ internal sealed class JournalWriter(LedgerReplica replica, ILedgerJournal journa
             return;
         _ended.TrySetCanceled(CancellationToken.None);
         _ended.Task.Ignore();
-        await journal.ReleaseWriterAsync();
-        replica.EndLead(holdsLock: _leads);
+        try
+        {
+            await journal.ReleaseWriterAsync();
+        }
+        finally
+        {
+            replica.EndLead(holdsLock: _leads);
+        }
     }
 
     /// <summary>

@@ -13,11 +13,16 @@ internal sealed class LedgerCondition(string part, TroubleLog log)
     public string? Trouble => _trouble;
 
     /// <summary>Records the failure that stalls this part.</summary>
-    public void Fail(Exception cause)
+    /// <param name="cause">The failure, whose message callers may see.</param>
+    /// <param name="lastCall">
+    /// The failure of the call that revealed it. Only the log gets this, because it may name hosts, or quote <see cref="Trouble"/> itself.
+    /// </param>
+    public void Fail(Exception cause, Exception? lastCall = null)
     {
         string trouble = $"{part} waits: {cause.Message}";
         _trouble = trouble;
-        log.Begin(part, cause.GetType(), trouble);
+        string detail = lastCall is null ? "" : $" The last call failed with {lastCall.GetType().Name}: {lastCall.Message}";
+        log.Begin(part, (lastCall ?? cause).GetType(), trouble + detail);
     }
 
     /// <summary>Records that this part is working.</summary>

@@ -229,8 +229,15 @@ public sealed partial class LedgerReplica : BackgroundService
         catch
         {
             // Release the journal's lock, so that the next orderer can acquire it.
-            await _journal.ReleaseWriterAsync();
-            _lock.Release();
+            try
+            {
+                await _journal.ReleaseWriterAsync();
+            }
+            finally
+            {
+                _lock.Release();
+            }
+
             throw;
         }
     }
@@ -252,11 +259,11 @@ public sealed partial class LedgerReplica : BackgroundService
     }
 
     /// <summary>Reports that the orderer is not responding or not producing blocks, unless a known failure already explains that.</summary>
-    internal void RecordSilence(Exception cause)
+    internal void RecordSilence(Exception cause, Exception? lastCall = null)
     {
         // A stalled committee is reported separately, with its cause.
         if (!OrdersByCommittee && (JournalTrouble ?? Copier?.Dates.Trouble) is null)
-            Answering.Fail(cause);
+            Answering.Fail(cause, lastCall);
     }
 
     /// <summary>From now on, takes a snapshot whenever an epoch begins.</summary>

@@ -1,10 +1,13 @@
+using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
 using Walrus.Grains.Time;
+using Walrus.Hosting.Tests;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
@@ -19,6 +22,7 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
 {
     private static readonly KeyRing Keys = new(folder: null, seed: 7);
     private static readonly LedgerSequencerOptions Options = new() { CatchUpWait = TimeSpan.FromMilliseconds(50) };
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly HinderedJournal _journal = new();
     private readonly Warnings _warnings = new();
@@ -160,6 +164,57 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
         Assert.NotNull(await new JournalProbe(_journal, TimeProvider.System, hasPeers: static () => true).FindFailureAsync(Cancel));
     }
 
+    /// <summary>Orleans does not call OnDeactivateAsync if it deactivates a grain before the grain has taken its first call.</summary>
+    [Fact]
+    public async Task Grain_that_is_dropped_during_its_activation_leaves_no_orderer_behind()
+    {
+        await CreateGrain().OnActivateAsync(Cancel);
+
+        LedgerGrain next = CreateGrain();
+        await next.OnActivateAsync(Cancel);
+        Assert.Null((await next.SubmitAsync(new LedgerSubmission(Pay(nonce: 0)))).Refusal);
+        await next.OnDeactivateAsync(new DeactivationReason(DeactivationReasonCode.ShuttingDown, "The test ends."), Cancel);
+
+        await _replica.TakeTurnAsync(Cancel).WaitAsync(Patience, Cancel);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Journal_that_fails_while_it_is_released_does_not_block_the_next_orderer(bool hasLed)
+    {
+        _journal.AfterRelease = static () => throw new IOException("The disk fails.");
+        if (!hasLed)
+            _journal.BeforeAcquire = static () => throw new IOException("The database is away.");
+        await Assert.ThrowsAsync<IOException>(async () => await (await _replica.LeadAsync(_founding, Cancel)).DisposeAsync());
+
+        (_journal.AfterRelease, _journal.BeforeAcquire) = (static () => { }, static () => Task.CompletedTask);
+        await using LedgerOrdering next = Start();
+        Assert.Null((await (await ReadyAsync(next).WaitAsync(Patience, Cancel)).SubmitAsync(Pay(nonce: 0))).Refusal);
+    }
+
+    [Fact]
+    public async Task Submitter_logs_why_its_calls_to_the_orderer_fail()
+    {
+        await using (LedgerOrdering founder = Start())
+            await ReadyAsync(founder);
+        FakeTimeProvider time = new();
+        using Ed25519Account account = Keys.Account(NetworkFounder.DevelopmentAccount);
+        AccountSubmitter submitter = new(account, new BrokenOrderer(time), _replica, new NetworkClock(time));
+
+        await Assert.ThrowsAsync<LedgerSilentException>(
+            () => submitter.SubmitAsync(new TransactionBuilder().Add(new BurnWal(1)), Cancel));
+
+        Assert.Equal("The ledger waits: its orderer is unreachable.", _replica.Trouble);
+        Assert.Equal(
+            "The ledger waits: its orderer is unreachable. The last call failed with InvalidOperationException: No silo takes it.",
+            Assert.Single(_warnings.Lines));
+    }
+
+    private LedgerGrain CreateGrain() => new(
+        _journal, _founding, _replica, _clock, Options with { CatchUpWait = Patience }, new TransactionPool(_replica, _clock, Options),
+        new LocalSilo(SiloAddress.New(IPAddress.Loopback, port: 1, generation: 1)), NullLogger<LedgerGrain>.Instance);
+
     private LedgerOrdering Start(JournalProbe? probe = null) =>
         LedgerOrdering.Start(_journal, _founding, _replica, _clock, Options, NullLogger.Instance, probe);
 
@@ -183,5 +238,19 @@ public sealed class LedgerOrderingTests : IAsyncLifetime
         using Ed25519Account sender = Keys.Account(NetworkFounder.DevelopmentAccount);
         return new TransactionBuilder().Add(new TransferWal(Address.Parse("0x5001"), 1))
             .Sign(_founding.Genesis.ComputeNetworkId(), sender, nonce, new Epoch(2)).ToBytes();
+    }
+
+    /// <summary>Fails each call after a minute on its clock.</summary>
+    private sealed class BrokenOrderer(FakeTimeProvider time) : ILedgerOrderer
+    {
+        public Task StartAsync(CancellationToken cancellation) => Task.CompletedTask;
+
+        public Task<SubmissionReply> SubmitAsync(LedgerSubmission submission)
+        {
+            time.Advance(TimeSpan.FromMinutes(1));
+            throw new InvalidOperationException("No silo takes it.");
+        }
+
+        public Task<long> AdvanceClockAsync(TimeSpan by) => throw new NotSupportedException();
     }
 }
