@@ -36,10 +36,6 @@ internal sealed class OptionParser(IConfiguration configuration)
         {
             Roles = roles,
             DataFolder = folder,
-            Memory = Get(OptionTable.Memory),
-            Drain = Get(OptionTable.Drain),
-            TracesAll = Get(OptionTable.TraceAll),
-            NotifyUrl = Get(OptionTable.NotifyUrl),
             Nodes = Get(OptionTable.Nodes),
             Shards = Get(OptionTable.Shards),
             Epoch = Get(OptionTable.Epoch),
@@ -92,10 +88,18 @@ internal sealed class OptionParser(IConfiguration configuration)
             S3Connection = configuration.GetConnectionString(ServerOptions.S3Name),
             DashboardOptions = ReadDashboard(roles, gateway),
         };
-        return AddS3AndDashboardAddresses(options);
+        return AddS3AndDashboardAddresses(AddProcessSettings(options));
     }
 
     private T Get<T>(TypedOption<T> option) => option.From(configuration);
+
+    private ServerOptions AddProcessSettings(ServerOptions options) => options with
+    {
+        Memory = Get(OptionTable.Memory),
+        Drain = Get(OptionTable.Drain),
+        TracesAll = Get(OptionTable.TraceAll),
+        NotifyUrl = Get(OptionTable.NotifyUrl),
+    };
 
     private ServerOptions AddS3AndDashboardAddresses(ServerOptions options) => options with
     {

@@ -13,7 +13,6 @@ using Walrus.Gateway.Payments;
 using Walrus.Gateway.Websites;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
-using Walrus.Hosting.Process;
 using Walrus.Keeper;
 using Walrus.Node;
 using Walrus.S3;
@@ -59,7 +58,7 @@ internal static class OptionTable
     public static readonly TypedOption<long?> Memory = Optional(
         "memory", Size(), "the container's limit, or the machine's memory", "total memory, from which all budgets and caches are sized");
     public static readonly TypedOption<TimeSpan> Drain = Add(
-        "drain", Duration(), RequestDrain.DefaultLimit,
+        "drain", Duration(), ServerOptions.DefaultDrain,
         "how long requests may finish when the server stops, up to 1h; the whole stop takes at most 15s more");
     public static readonly TypedOption<bool> TraceAll = Add(
         "trace-all", Flag, false, "also send traces of background work, polls and grain calls to OTEL_EXPORTER_OTLP_ENDPOINT");

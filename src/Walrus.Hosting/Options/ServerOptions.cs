@@ -8,7 +8,6 @@ using Walrus.Grains.Ledger;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Nodes;
-using Walrus.Hosting.Process;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
 using Walrus.Keeper;
@@ -80,7 +79,10 @@ public sealed record ServerOptions
     /// <summary>The name of the blob storage's connection string.</summary>
     public const string AzureName = "blobs";
 
-    private static readonly TimeSpan MaxRetention = TimeSpan.FromHours(24);
+    /// <summary>With the 15 seconds that the rest of a shutdown may take, this fits a supervisor that allows 20 seconds.</summary>
+    internal static readonly TimeSpan DefaultDrain = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan MaxRetention = TimeSpan.FromHours(24), MaxDrain = TimeSpan.FromHours(1);
 
     /// <summary>The roles that this process runs.</summary>
     public required ServerRoles Roles { get; init; }
@@ -252,7 +254,7 @@ public sealed record ServerOptions
     internal bool? KeysOnDisks { get; init; }
 
     /// <summary>How long requests in progress may take to finish when the server stops.</summary>
-    internal TimeSpan Drain { get; init; } = RequestDrain.DefaultLimit;
+    internal TimeSpan Drain { get; init; } = DefaultDrain;
 
     /// <summary>Whether background work, polls and grain calls are traced too.</summary>
     internal bool TracesAll { get; init; }
@@ -402,8 +404,8 @@ public sealed record ServerOptions
             throw new OptionException($"--s3-url {S3Url}: signatures cover the path, so S3 needs a host or a port of its own.");
         if (PendingRetention > MaxRetention)
             throw new OptionException($"--pending-retention: {MaxRetention.TotalHours:0}h at most, because these uploads stay in memory.");
-        if (Drain > RequestDrain.MaxLimit)
-            throw new OptionException($"--drain: {ValueFormats.ShowDuration(RequestDrain.MaxLimit)} at most.");
+        if (Drain > MaxDrain)
+            throw new OptionException($"--drain: {ValueFormats.ShowDuration(MaxDrain)} at most.");
         if (Dev && !IPAddress.IsLoopback(Bind))
             throw new OptionException($"--dev: development controls need a loopback address, not --bind {Bind}.");
         if (Dev && !(IPAddress.IsLoopback(S3Address) && IPAddress.IsLoopback(DashboardAddress)))

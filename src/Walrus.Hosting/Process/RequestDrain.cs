@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Options;
 using Walrus.Hosting.S3;
 
 namespace Walrus.Hosting.Process;
@@ -12,11 +13,6 @@ namespace Walrus.Hosting.Process;
 /// </summary>
 internal sealed class RequestDrain(IServiceProvider services, TimeSpan limit, TimeProvider time)
 {
-    /// <summary>With <see cref="StopRequest.AfterDrain"/>, this fits a supervisor that allows 20 seconds.</summary>
-    public static readonly TimeSpan DefaultLimit = TimeSpan.FromSeconds(5);
-
-    public static readonly TimeSpan MaxLimit = TimeSpan.FromHours(1);
-
     // The dashboard transfers no files, and a browser that has vanished never confirms the end of its circuit.
     private static readonly TimeSpan DashboardLimit = TimeSpan.FromSeconds(1);
 
@@ -29,7 +25,7 @@ internal sealed class RequestDrain(IServiceProvider services, TimeSpan limit, Ti
 
         // A host that stops by itself has lost a part that requests need, so a long drain would only delay its restart.
         await using CancellationTokenRegistration failure = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping
-            .Register(() => failed.CancelAfter(DefaultLimit));
+            .Register(() => failed.CancelAfter(ServerOptions.DefaultDrain));
         await Task.WhenAll(CloseAsync<S3Host>(either.Token), CloseAsync<GatewayHost>(either.Token), CloseAsync<DashboardHost>(pages.Token));
     }
 

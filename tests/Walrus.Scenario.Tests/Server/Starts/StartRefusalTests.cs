@@ -38,6 +38,10 @@ public sealed class StartRefusalTests : IDisposable
         await AssertRefusedAsync("--roles gateway: there is no network yet", "--data", _data.Path, "--roles", "gateway");
 
     [Fact]
+    public async Task A_drain_of_more_than_an_hour_is_rejected() =>
+        await AssertRefusedAsync("--drain: 1h at most.", "--data", _data.Path, "--drain", "61m");
+
+    [Fact]
     public async Task A_port_that_is_in_use_is_rejected()
     {
         using TcpListener gateway = new(IPAddress.Loopback, _ports.Gateway), node = new(IPAddress.Loopback, _ports.NodeBase);
