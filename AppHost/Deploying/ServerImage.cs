@@ -5,6 +5,7 @@ namespace Walrus.AppHost.Deploying;
 
 /// <summary>
 /// Uses the .NET SDK to build and push an image of the server that was built with this AppHost. No container engine is needed.
+/// The server's project adds the command and precompiles both, as it does for <c>dotnet publish</c>.
 /// </summary>
 internal static class ServerImage
 {

@@ -70,6 +70,8 @@ fetch() {
       ;;
     Litestream) from_conda_forge litestream litestream 'litestream>=0.5.10' ;;
     NetlifyRedirector) from_npm netlify netlify-redirector@0.5.0 ;;
+    # The tests that push the image have no route out, and its first build downloads the compiler.
+    Registry) dotnet restore src/Walrus.Server/Image/Precompile.proj --use-current-runtime ;;
     Node) use_recent_node ;;
     OpenIdProvider) from_npm oidc oidc-provider@8.8.1 ;;
     TypeScript) from_lock_file clients/typescript ;;

@@ -47,7 +47,7 @@ internal sealed class ContainerFolders(ServedFolder home, Func<string, Mount> fi
             return home;
         return onDisks is [var only] ? only : throw new OptionException(
             "The keys and names would be kept inside this container, and all objects would be lost with it. Mount a volume for them, and "
-            + $"name it with --data, as in `-v walrus:/data` and `--data /data`. {DescribeCopy("/data")} Then use `--data /data/server`.");
+            + $"name it with --data, as in `-v walrus:/data` and `--data /data`. {DescribeCopy(disks[0])}");
     }
 
     /// <summary>Refuses to found a server on a disk whose data folder was left in another container.</summary>

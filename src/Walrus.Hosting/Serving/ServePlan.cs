@@ -91,7 +91,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             Served = new ServedServer(folder, settings)
             {
                 Certificates = files,
-                NewFolder = before is null && IsLocalFolder(settings.Disks) ? settings.Disks[0] : null,
+                NewFolder = before is null && IsUsedAsItIs(settings.Disks) ? settings.Disks[0] : null,
                 ReplacesTrust = before?.SelfSigned is { } trusted && files is not null && trusted.Key != settings.SelfSigned!.Key,
                 Started = time.GetUtcNow(),
             },
@@ -196,6 +196,13 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
     /// </summary>
     private bool IsLocalFolder(string[] disks) =>
         request.Disks is [var given] && !Path.IsPathRooted(given) && disks is [var only] && Directory.Exists(Path.GetDirectoryName(only));
+
+    /// <summary>
+    /// Whether a new server's only disk may share a file system with the system or the data folder. In a container, volumes usually do, and
+    /// a warning reports one that is missing.
+    /// </summary>
+    private bool IsUsedAsItIs(string[] disks) =>
+        IsLocalFolder(disks) || (Container is not null && disks is [var only] && Directory.Exists(only));
 
     private string[] ChooseDisks(ServedFolder folder, ServeSettings? before)
     {
