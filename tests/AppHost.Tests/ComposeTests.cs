@@ -1,26 +1,17 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Walrus.Support.Servers;
 using YamlDotNet.Serialization;
 
 namespace Walrus.AppHost.Tests;
 
-/// <summary>Tests the published Compose deployment without a container engine.</summary>
+/// <summary>Checks the Compose files without a container engine. The suite of containers runs them.</summary>
 [Needs(Tool.Compose)]
-public sealed class ComposeTests : IAsyncDisposable
+public sealed class ComposeTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
-    private readonly PostgresServer _postgres = new();
-    private readonly List<ServerProcessHandle> _servers = [];
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (ServerProcessHandle server in _servers)
-            await server.DisposeAsync();
-        await _postgres.DisposeAsync();
-        _folder.Dispose();
-    }
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task Every_service_has_a_volume_a_health_check_and_no_key_file()
@@ -99,56 +90,8 @@ public sealed class ComposeTests : IAsyncDisposable
     }
 
     [Fact]
-    [Needs(Tool.Shell)]
-    public async Task The_single_service_becomes_healthy_with_an_empty_volume()
-    {
-        File.Copy(Path.Combine(Repository.Root, "deploy", "compose.yaml"), In("docker-compose.yaml"));
-        await RequireAsync(["docker-compose", "config", "--quiet"]);
-        JsonNode service = JsonSerializer.SerializeToNode(
-            new Deserializer().Deserialize(await File.ReadAllTextAsync(In("docker-compose.yaml"))))!["services"]!["walrus"]!;
-        int port = FreePorts.Take(7);
-        string[] check = [.. Texts(service["healthcheck"]!["test"])[1..].Select(word => word.Replace("31415", $"{port}"))];
-        Assert.NotEqual(0, (await RunAsync(check)).ExitCode);
-
-        string disk = Path.GetRelativePath(Environment.CurrentDirectory, In("objects"));
-        string[] command =
-        [
-            .. Texts(service["command"]).Select(word => word == "./objects" ? disk : word), "--data", In("data"), "--bind", "127.0.0.1",
-            "--gateway-port", $"{port}", "--dashboard-port", $"{port + 1}", "--s3-port", $"{port + 2}", "--node-base-port", $"{port + 3}",
-        ];
-        _servers.Add(await ServerProcessHandle.StartAsync(command, new Dictionary<string, string>()));
-
-        await RequireAsync(check);
-        await new S3Probe(In("data")).SendAsync(HttpMethod.Put, "/photos");
-        Assert.NotEmpty(Directory.GetDirectories(In("objects")));
-    }
-
-    [Fact]
-    [Suite(Suite.Deployments)]
-    [Needs(Tool.Postgres, Tool.Shell)]
-    public async Task The_published_commands_and_health_checks_work_with_empty_volumes()
-    {
-        int port = FreePorts.Take(5);
-        JsonNode compose = await PublishAsync(
-            "--Walrus:Nodes=2", "--Walrus:Shards=10", "--Walrus:Bind=127.0.0.1",
-            $"--Walrus:NodeBasePort={port}", $"--Walrus:GatewayPort={port + 2}",
-            $"--Walrus:DashboardPort={port + 3}", $"--Walrus:S3Port={port + 4}");
-
-        await Task.WhenAll(StartAsync(compose, "node-0"), StartAsync(compose, "node-1"));
-        await StartAsync(compose, "gateway");
-
-        using WalrusClient walrus = new(new Uri($"http://127.0.0.1:{port + 2}"));
-        WalrusBlob blob = await walrus.StoreAsync(new MemoryStream("composed"u8.ToArray()));
-        using StreamReader copy = new(await walrus.OpenReadAsync(blob.BlobId));
-        Assert.Equal("composed", await copy.ReadToEndAsync());
-
-        S3Probe s3 = new(In("gateway/home/app/gateway"));
-        await s3.SendAsync(HttpMethod.Put, "/photos");
-        await s3.SendAsync(HttpMethod.Put, "/photos/large", new byte[70_000]);
-        Assert.Equal($"http://127.0.0.1:{port + 4}", s3.Variables["AWS_ENDPOINT_URL"]);
-        Assert.Contains($"${{S3_BIND:-127.0.0.1}}:{port + 4}:{port + 4}", Texts(compose["services"]!["gateway"]!["ports"]));
-        Assert.Empty(Directory.GetFiles(_folder.Path, "*.key", SearchOption.AllDirectories));
-    }
+    public Task The_file_for_one_server_is_valid() =>
+        RequireAsync(["docker-compose", "--file", Path.Combine(Repository.Root, "deploy", "compose.yaml"), "config", "--quiet"]);
 
     /// <summary>Publishes the Compose file, validates it with Compose, and returns its contents.</summary>
     private async Task<JsonNode> PublishAsync(params string[] settings)
@@ -157,25 +100,6 @@ public sealed class ComposeTests : IAsyncDisposable
             "publish", "--step", "publish", "--output-path", _folder.Path, .. settings]);
         await RequireAsync(["docker-compose", "config", "--quiet"]);
         return JsonSerializer.SerializeToNode(new Deserializer().Deserialize(await File.ReadAllTextAsync(In("docker-compose.yaml"))))!;
-    }
-
-    /// <summary>Starts a service in a folder that contains only the files that its container would have.</summary>
-    private async Task StartAsync(JsonNode compose, string name)
-    {
-        JsonNode service = compose["services"]![name]!;
-        Dictionary<string, string> environment = service["environment"].Deserialize<Dictionary<string, string>>()!;
-        environment["ConnectionStrings__walrusdb"] = await _postgres.GetConnectionStringAsync();
-        Assert.StartsWith("${CLUSTER_SECRET:", environment["Walrus__ClusterSecret"], StringComparison.Ordinal);
-        environment["Walrus__ClusterSecret"] = ReadVariables()["CLUSTER_SECRET"];
-        environment["Orleans__Endpoints__SiloPort"] = $"{FreePorts.Take()}";
-        environment["Orleans__Endpoints__GatewayPort"] = $"{FreePorts.Take()}";
-        string[] check = Texts(service["healthcheck"]!["test"])[1..];
-        Assert.NotEqual(0, (await RunAsync(check)).ExitCode);
-        ServerProcessHandle server = await ServerProcessHandle.StartAsync(
-            Texts(service["command"]).Select(text => Path.IsPathRooted(text) ? In(name + text) : text), environment);
-        lock (_servers)
-            _servers.Add(server);
-        await Until($"{name} is healthy", async () => (await RunAsync(check)).ExitCode == 0);
     }
 
     private async Task RequireAsync(string[] command)

@@ -18,6 +18,9 @@ internal sealed class ServeSite : IDisposable
 
     public TimeProvider Time { get; set; } = TimeProvider.System;
 
+    /// <summary>The container in which the server runs, if any.</summary>
+    public ContainerFolders? Container { get; set; }
+
     /// <summary>Creates folders with these names, and returns their paths.</summary>
     public string[] Disks(string names) => [.. names.Split(' ').Select(name => Directory.CreateDirectory(Root.Of(name)).FullName)];
 
@@ -29,7 +32,7 @@ internal sealed class ServeSite : IDisposable
     {
         using ConfigurationManager configuration = new();
         configuration.AddInMemoryCollection(Variables);
-        return new ServePlan(request, configuration, Time).Make();
+        return new ServePlan(request, configuration, Time) { Container = Container }.Make();
     }
 
     /// <summary>Simulates a successful start: computes the options and writes the server's settings files.</summary>

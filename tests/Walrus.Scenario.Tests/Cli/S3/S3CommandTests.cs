@@ -54,6 +54,13 @@ public sealed class S3CommandTests : IDisposable
             _data.Path, $"export AWS_ENDPOINT_URL={Url} WALRUS_URL={Url} AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b; walrus s3 status"))
             .AssertFails(1, "There is no file 'data/s3.env'", "--endpoint-url");
 
+    [Fact]
+    [Needs(Tool.Shell)]
+    public async Task The_variable_of_the_server_names_its_data_folder() => Assert.Equal(
+        Secret,
+        (await S3Run.InShellAsync(_data.Path, $"Walrus__Data='{_data.Path}' walrus s3 env --json"))
+            .Json().GetProperty("AWS_SECRET_ACCESS_KEY").GetString());
+
     [Theory]
     [InlineData("AWS_ENDPOINT_URL=nonsense", "an invalid AWS_ENDPOINT_URL")]
     [InlineData("AWS_SECRET_ACCESS_KEY=", "no AWS_SECRET_ACCESS_KEY")]

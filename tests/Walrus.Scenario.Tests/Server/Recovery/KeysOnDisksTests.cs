@@ -144,7 +144,8 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
         await _site.Users.PutBothSizesAsync("later");
         await _site.StopAsync();
         _site.LoseDataFolder();
-        (await _site.RunAsync("restore", "--from-disks")).WasRefused("walrus restore FILE --from-disks");
+        (await _site.RunAsync("restore", "--from-disks"))
+            .WasRefused("only with --keys-on-disks true. A backup of any age has the keys: walrus restore FILE --from-disks");
         await _site.RecoverAsync(_site.Archive);
 
         static bool AsksForBackup(NetworkStatusBody status) =>

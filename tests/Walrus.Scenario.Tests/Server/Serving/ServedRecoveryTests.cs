@@ -5,7 +5,7 @@ using Walrus.Server.Tests.Recovery;
 
 namespace Walrus.Server.Tests.Serving;
 
-/// <summary>Tests that a recovery of <c>walrus serve</c> does not bring back a root key that the operator has replaced.</summary>
+/// <summary>Tests what a recovery of <c>walrus serve</c> does with its keys and settings.</summary>
 [LinuxOnly]
 public sealed class ServedRecoveryTests : IAsyncDisposable
 {
@@ -46,6 +46,21 @@ public sealed class ServedRecoveryTests : IAsyncDisposable
         Assert.Equal(("second secret", 5, "1.6"), (restored.Options["s3-secret-key"], restored.Disks.Length, restored.FoundedBy));
         string aside = Assert.Single(Directory.GetFiles(_site.Folder.KeysFolder, "serve.json.replaced_*"));
         Assert.Equal(older, await File.ReadAllTextAsync(aside));
+    }
+
+    [Fact]
+    public async Task The_recovery_of_one_disk_says_that_the_keys_need_two()
+    {
+        await using ServedSite site = new(disks: 1);
+        await site.RestartAsync();
+        await site.Server.Gateway.WaitForAsync("the disk has a recovery copy", static status => status.Processes[0].Recovery?.Copies > 0);
+        await site.StopAsync();
+        Directory.Delete(site.Folder.Root, recursive: true);
+
+        CommandRun recovery = await RecoveryChecks.RunAsync(
+            ["restore", "--from-disks", "--data", site.Folder.Root, .. SimulatedDisks.Option(site.Disks.All)]);
+
+        recovery.WasRefused("their shares need two separate disks");
     }
 
     /// <summary>Runs the server until the disks have its settings, and returns the secret of its root key.</summary>
