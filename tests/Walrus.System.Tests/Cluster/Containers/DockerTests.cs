@@ -70,7 +70,7 @@ public sealed class DockerTests(Lab lab) : IAsyncLifetime
         await _host.AssertHasPhotoAsync(Exec);
         Assert.Matches(@"(?m)^s3 +http://127\.0\.0\.1:9000$", await _host.RunAsync(Log));
         Assert.Equal("", await _host.RunAsync($"{Exec} walrus s3 env 2>&1 >/dev/null"));
-        await _host.RunAsync($"{Exec} walrus verify ledger");
+        await _host.RunAsync($"{Exec} walrus verify ledger http://127.0.0.1:31415");
     }
 
     [Theory]
