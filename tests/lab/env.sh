@@ -6,7 +6,8 @@ tools=$(readlink -f "$scripts/../../artifacts/lab")
 
 export PATH=$tools/bin:$PATH
 export DOCKER_HOST=unix://$LAB/machine/docker.sock DOCKER_CONFIG=$LAB/home/.docker KUBECONFIG=$LAB/machine/kubernetes/config
-export DOTNET_CLI_HOME=${DOTNET_CLI_HOME:-$HOME} NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} HOME=$LAB/home
+# Without the last slash, the path would differ from the default, and each move into or out of the lab would recompile every project.
+export DOTNET_CLI_HOME=${DOTNET_CLI_HOME:-$HOME} NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages/} HOME=$LAB/home
 export ContainerBaseImage=localhost:5000/base:1 SDK_CONTAINER_INSECURE_REGISTRIES=localhost:5000
 # The lab has no route out, and a build server that started there must not serve later builds.
 export NuGetAudit=false MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=true
