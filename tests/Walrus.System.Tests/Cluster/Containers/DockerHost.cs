@@ -6,8 +6,12 @@ namespace Walrus.Cluster.Tests.Containers;
 /// <summary>One test's use of the lab's Docker engine. Its scripts run in a folder of their own, which has a file named photo.</summary>
 internal sealed class DockerHost(Lab lab) : IAsyncDisposable
 {
-    /// <summary>Defines <c>await_ready CONTAINER</c>, which waits for the end of a server's banner, or fails with its log.</summary>
+    /// <summary>
+    /// Debian's AWS CLI is too old to read the endpoint from its variable. <c>await_ready CONTAINER</c> waits for the end of a server's
+    /// banner, or fails with its log.
+    /// </summary>
     private const string Functions = """
+        aws() { /usr/bin/aws --endpoint-url "${AWS_ENDPOINT_URL:?}" "$@"; }
         await_ready() {
           until grep -qx ready <<<"$(docker logs "$1" 2>&1)"; do
             [ "$(docker inspect -f '{{.State.Running}}' "$1")" = true ] || { docker logs "$1" >&2; return 1; }
@@ -49,5 +53,5 @@ internal sealed class DockerHost(Lab lab) : IAsyncDisposable
         docker network prune -f
         """);
 
-    private string InFolder(string script) => $"{Functions}\naws() {{ /usr/bin/aws \"$@\"; }}\ncd {_folder}\n{script}";
+    private string InFolder(string script) => $"{Functions}\ncd {_folder}\n{script}";
 }
