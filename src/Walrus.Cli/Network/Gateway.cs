@@ -1,3 +1,5 @@
+using Walrus.Cli.Options;
+using Walrus.Client.Files;
 using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Parameters;
@@ -14,7 +16,11 @@ internal sealed class Gateway : IDisposable
     /// <summary>Creates a connection that uses <paramref name="network"/> without disposing it, or uses sockets if it is null.</summary>
     public Gateway(Uri url, HttpMessageHandler? network)
     {
-        _sockets = network is null ? HttpHandlers.Create() : null;
+        // In the image, the default URL means the container's own gateway, which may have another port, or a certificate.
+        bool meansOwn = network is null && ImageContainer.IsRunning && url == new Uri(NetworkOptions.DefaultUrl);
+        ServedAddresses? own = meansOwn ? ServedFolder.Find(data: null)?.FindAddresses() : null;
+        url = own?.Gateway ?? url;
+        _sockets = network is null ? HttpHandlers.Create(own is null ? null : own.Configure) : null;
         HttpMessageHandler handler = network ?? _sockets!;
         Http = new HttpClient(handler, disposeHandler: false) { BaseAddress = url, Timeout = RequestLimit };
         Uploads = new HttpClient(handler, disposeHandler: false) { BaseAddress = url, Timeout = Timeout.InfiniteTimeSpan };

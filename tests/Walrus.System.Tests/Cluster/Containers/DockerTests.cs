@@ -73,6 +73,22 @@ public sealed class DockerTests(Lab lab) : IAsyncLifetime
         await _host.RunAsync($"{Exec} walrus verify ledger http://127.0.0.1:31415");
     }
 
+    [Fact]
+    public async Task The_command_reaches_a_server_with_the_variables_of_the_chart_a_certificate_and_a_public_name()
+    {
+        await _host.RunAsync("""
+            docker run --rm -v walrus:/data --entrypoint openssl walrus-server \
+              req -x509 -newkey rsa:2048 -nodes -subj /CN=s3.example.com -keyout /data/tls.key -out /data/tls.crt
+            docker run -d --name walrus --read-only --tmpfs /tmp -v walrus:/data -e Walrus__Data=/data -e Walrus__Bind=0.0.0.0 \
+              -e Walrus__TlsCert=/data/tls.crt -e Walrus__TlsKey=/data/tls.key -e Walrus__S3Url=https://s3.example.com \
+              walrus-server --dev false --nodes 4 --shards 10
+            await_ready walrus
+            """);
+
+        Assert.Contains("'https://s3.example.com'", await _host.RunAsync($"{Exec} walrus s3 env"), StringComparison.Ordinal);
+        await _host.RunAsync($"{Exec} walrus status; {Exec} walrus info; {Exec} walrus s3 bucket list");
+    }
+
     [Theory]
     [InlineData("", "serve /data", "1654", "1654:1654")]
     [InlineData("", "--data /data", "1654", "1654:1654")]
