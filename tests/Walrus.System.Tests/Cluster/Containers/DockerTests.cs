@@ -24,8 +24,9 @@ public sealed class DockerTests(Lab lab) : IAsyncLifetime
         string label = await _host.RunAsync(
             """docker inspect -f '{{index .Config.Labels "org.opencontainers.image.description"}}' walrus-server""");
         string libraries = await _host.RunAsync("docker run --rm --entrypoint find walrus-server /app -name '*rocksdb*'");
-        string[] compiled = (await _host.RunAsync("docker run --rm --entrypoint bash walrus-server -c \"grep -lP 'RTR\\x00' /app/*.dll\""))
-            .Split('\n');
+
+        // RTR is the signature of the header of precompiled code.
+        string[] compiled = (await _host.RunAsync(@"docker run --rm --entrypoint grep walrus-server -rlaP 'RTR\x00' /app")).Split('\n');
 
         Assert.StartsWith("The Walrus.Cloud storage server", label, StringComparison.Ordinal);
         Assert.Matches(@"^/app/runtimes/linux-\w+/native/librocksdb\.so$", libraries);
