@@ -19,6 +19,7 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
     private const string Page = "run/deploy.md";
     private const string ReadSecrets = "get secret walrus walrus-access -o yaml";
 
+    // The chart asks for 3.5 processors, and the lab may have only two.
     private const string Values = """
         nodes: {resources: {requests: {cpu: 200m}}, disks: {count: 1}}
         gateways: {resources: {requests: {cpu: 200m}}}
@@ -62,7 +63,7 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
         await File.WriteAllTextAsync(Path.Combine(lab.Folder, "values.yaml"), values);
         ShellResult result = await lab.TryRunAsync($$"""
             aspire() { command aspire "$1" --non-interactive --output-path $LAB/output "${@:2}" --Walrus:Values=$LAB/values.yaml; }
-            {{string.Join('\n', commands.Split('\n').Where(static line => !line.StartsWith("dotnet tool install", StringComparison.Ordinal)))}}
+            {{commands.Replace("dotnet tool install", "# dotnet tool install", StringComparison.Ordinal)}}
             """);
         TestContext.Current.TestOutputHelper!.WriteLine(result.Output);
         return result;
@@ -108,7 +109,7 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
         foreach (string pod in new[] { "walrus-node-0", "walrus-gateway-0", "walrus-postgres-0" })
             Assert.Matches(@"(?m)^\S+ / \S+ ro,", await cluster.KubectlAsync($"exec {pod} -- cat /proc/mounts"));
         await cluster.KubectlAsync("exec walrus-node-1 -- ls /disk-0/slivers/disk.id");
-        Assert.Contains("AWS_SECRET_ACCESS_KEY", await cluster.KubectlAsync("exec walrus-gateway-0 -- walrus s3 env"), StringComparison.Ordinal);
+        Assert.Matches("export AWS_SECRET_ACCESS_KEY=", await cluster.KubectlAsync("exec walrus-gateway-0 -- walrus s3 env"));
         Assert.Matches("^status +Healthy", await cluster.KubectlAsync("exec walrus-gateway-0 -- walrus status"));
         await AssertHelmTestPassesAsync();
     }
@@ -116,6 +117,7 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
     private async Task AssertOnlyTheOperatorStoresAsync()
     {
         string gateway = $"http://{await cluster.KubectlAsync("get pod walrus-gateway-0 -o jsonpath={.status.podIP}")}";
+        string secret = await ReadSecretAsync("walrus-access", "token-secret");
         string statuses = await lab.RunAsync($$"""
             status() { curl -s -o /dev/null -w '%{http_code} ' "$@"; }
             status -T README.md {{gateway}}:31415/v1/blobs
@@ -123,7 +125,7 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
             status {{gateway}}:31416/
             encode() { basenc --base64url -w 0 | tr -d =; }
             claims=$(printf '{"alg":"HS256"}' | encode).$(printf '{"jti":"1","exp":%s}' $(date -d '1 hour' +%s) | encode)
-            token=$claims.$(printf $claims | openssl sha256 -binary -hmac {{await ReadSecretAsync("walrus-access", "token-secret")}} | encode)
+            token=$claims.$(printf $claims | openssl sha256 -binary -hmac {{secret}} | encode)
             status -T README.md -H "Authorization: Bearer $token" {{gateway}}:31415/v1/blobs
             """);
         Assert.Equal("400 403 401 200 ", statuses);
@@ -136,7 +138,8 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
         string deploy = $"aspire deploy --no-build --apphost AppHost/AppHost.csproj -- --Walrus:Target=kubernetes --Walrus:Image={image}";
         await lab.RunAsync("""
             cd $LAB
-            openssl req -x509 -newkey rsa:2048 -nodes -keyout tls.key -out tls.crt -subj /CN=s3.example -addext subjectAltName=DNS:s3.example
+            openssl req -x509 -newkey rsa:2048 -nodes -keyout tls.key -out tls.crt -subj /CN=s3.example \
+              -addext subjectAltName=DNS:s3.example
             kubectl -n walrus create secret tls certificate --cert tls.crt --key tls.key
             kubectl -n walrus patch service walrus-s3 --subresource=status -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'
             """);

@@ -14,6 +14,14 @@ public sealed class ChartOperationTests(Lab lab, LabKubernetes cluster) : IClass
 {
     private const string Page = "run/kubernetes.md";
 
+    // The chart asks for 3.5 processors, and the lab may have only two. A new node gets its shards only when an epoch ends.
+    private const string Values = """
+        nodes: {resources: {requests: {cpu: 200m}}}
+        gateways: {resources: {requests: {cpu: 200m}}}
+        database: {resources: {requests: {cpu: 200m}}}
+        network: {epoch: 90s}
+        """;
+
     public async ValueTask DisposeAsync() => await cluster.RemoveReleaseAsync();
 
     [Fact]
@@ -39,8 +47,7 @@ public sealed class ChartOperationTests(Lab lab, LabKubernetes cluster) : IClass
     private async Task InstallRelease15Async()
     {
         string released = await lab.LoadRelease15Async(), current = await lab.LoadImageAsync();
-        // A new node gets its shards only when an epoch ends.
-        await File.WriteAllTextAsync(Path.Combine(lab.Folder, "values.yaml"), $"{LabKubernetes.SmallRequests}\nnetwork: {{epoch: 90s}}");
+        await File.WriteAllTextAsync(Path.Combine(lab.Folder, "values.yaml"), Values);
         await lab.RunAsync($"""
             for image in {released} {current}; do docker tag $image {Lab.Registry}/$image; docker push --quiet {Lab.Registry}/$image; done
             cd {Lab.Release15Source}
@@ -54,7 +61,8 @@ public sealed class ChartOperationTests(Lab lab, LabKubernetes cluster) : IClass
         string[] database = await cluster.ListPodsAsync(".metadata.uid", "app.kubernetes.io/component=postgres");
 
         // The two images have the same version until the next release, so the old one was installed by a tag of its own.
-        await lab.RunAsync(LabKubernetes.Commands(Page, "Upgrade").Replace("-values", "-values --set image.tag=", StringComparison.Ordinal));
+        string commands = LabKubernetes.Commands(Page, "Upgrade");
+        await lab.RunAsync(commands.Replace("-values", "-values --set image.tag=", StringComparison.Ordinal));
 
         string image = await lab.LoadImageAsync();
         string[] servers = await cluster.ListPodsAsync(".spec.containers[0].image", "app.kubernetes.io/component in (node, gateway)");
@@ -64,7 +72,8 @@ public sealed class ChartOperationTests(Lab lab, LabKubernetes cluster) : IClass
 
     private async Task DeleteOrdererAsync()
     {
-        NetworkStatusBody status = await cluster.WaitForStatusAsync("there is an orderer", static status => status.Ledger.Orderer is not null);
+        NetworkStatusBody status =
+            await cluster.WaitForStatusAsync("there is an orderer", static status => status.Ledger.Orderer is not null);
         string[][] pods = [.. (await cluster.ListPodsAsync(".status.podIP")).Select(static pod => pod.Split(' '))];
         string orderer = status.Ledger.Orderer!;
         string[] pod = Assert.Single(pods, pod => orderer.Split(' ', ':', '(', ')').Intersect(pod).Any());
@@ -91,7 +100,8 @@ public sealed class ChartOperationTests(Lab lab, LabKubernetes cluster) : IClass
 
     private async Task StopGatewayDuringUploadAsync()
     {
-        using AmazonS3Client gateway = await cluster.ConnectAsync(await cluster.KubectlAsync("get pod walrus-gateway-1 -o jsonpath={..podIP}"));
+        string address = await cluster.KubectlAsync("get pod walrus-gateway-1 -o jsonpath={.status.podIP}");
+        using AmazonS3Client gateway = await cluster.ConnectAsync(address);
         string link = await gateway.GetPreSignedURLAsync(new()
         {
             BucketName = ObjectLoad.Bucket,

@@ -10,13 +10,6 @@ namespace Walrus.Cluster.Tests.Containers;
 /// <summary>The lab's Kubernetes, and the release <c>walrus</c> in its namespace <c>walrus</c>.</summary>
 public sealed class LabKubernetes(Lab lab) : IAsyncLifetime
 {
-    /// <summary>The chart asks for 3.5 processors, and the lab may have only two.</summary>
-    public const string SmallRequests = """
-        nodes: {resources: {requests: {cpu: 200m}}}
-        gateways: {resources: {requests: {cpu: 200m}}}
-        database: {resources: {requests: {cpu: 200m}}}
-        """;
-
     public async ValueTask InitializeAsync() => await lab.RunAsync("[ -e $KUBECONFIG ] || inside $LAB/scripts/kubernetes.sh");
 
     // The daemons end with the lab.
@@ -35,7 +28,8 @@ public sealed class LabKubernetes(Lab lab) : IAsyncLifetime
         .Split('\n');
 
     public async Task AssertNoContainerHasRestartedAsync() => Assert.All(
-        await ListPodsAsync(".status.containerStatuses[0].restartCount"), static pod => Assert.EndsWith(" 0", pod, StringComparison.Ordinal));
+        await ListPodsAsync(".status.containerStatuses[0].restartCount"),
+        static pod => Assert.EndsWith(" 0", pod, StringComparison.Ordinal));
 
     /// <summary>Waits until all nodes and gateways are up to date and ready.</summary>
     public async Task WaitForPodsAsync()
