@@ -109,8 +109,10 @@ internal sealed class ContainerFolders(ServedFolder home, Func<string, Mount> fi
             throw new OptionException($"There is no server in {data}, but there is one in {other}. Name it with --data {other}.");
     }
 
+    // A pipe between the two commands would hang, because each of them locks the container.
     private string DescribeCopy(string volume) =>
-        $"If an older container OLD has the data folder, stop it, and run `docker cp OLD:{home.Root} - | docker cp - OLD:{volume}`.";
+        $"If an older container OLD has the data folder, stop it, and run `docker cp OLD:{home.Root} - >server.tar` and "
+        + $"`docker cp - OLD:{volume} <server.tar`.";
 
     private bool IsInLayer(string folder) => findMount(folder).Point == "/";
 

@@ -75,7 +75,7 @@ public sealed class ContainerFoldersTests : IDisposable
         MountAll("a");
         Directory.CreateDirectory(_site.Root.Of("a/slivers/node-0"));
 
-        _site.AssertRefuses(Request("a"), $"`docker cp OLD:{Home.Root} - | docker cp - OLD:{_site.Root.Of("a")}`");
+        _site.AssertRefuses(Request("a"), $"OLD:{Home.Root} - >server.tar` and `docker cp - OLD:{_site.Root.Of("a")} <server.tar`");
         Assert.False(Path.Exists(_site.Root.Of("a/server")));
     }
 
