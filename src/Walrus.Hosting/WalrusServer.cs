@@ -269,8 +269,9 @@ public static class WalrusServer
         if (options.Roles.HasFlag(ServerRoles.Gateway))
             builder.Services.AddSingleton<IGatewayListener>(
                 new SocketGatewayListener(new(options.Bind, options.GatewayPort)) { Tls = gatewayTls });
-        if (OpenGateway.Describe(options) is { } warning)
-            builder.Services.AddSingleton(new ProcessWarnings([warning]));
+        string?[] warnings = [OpenGateway.Describe(options), ContainerFolders.OfProcess?.DescribeRisk(options)];
+        if (warnings.OfType<string>().ToArray() is [_, ..] texts)
+            builder.Services.AddSingleton(new ProcessWarnings(texts));
         if (options.Served is { Settings.FoundedBy: null })
             builder.Services.AddSingleton<IOutlookSource>(new OlderDefaults(options));
         builder.AddWalrus(process.Parts);

@@ -16,6 +16,9 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
     /// <summary>What is mounted, such as /dev/sdb1 or tmpfs. Null if this is not Linux.</summary>
     public string? Source { get; init; }
 
+    /// <summary>Whether the files end with the container: those in memory, an anonymous Docker volume or a pod's emptyDir.</summary>
+    public bool IsTemporary { get; init; }
+
     /// <summary>Finds the mount of a folder, which need not exist. This reads the system's mount table, so cache the result.</summary>
     public static Mount Of(string folder)
     {
@@ -58,7 +61,12 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
         int separator = Array.IndexOf(fields, "-");
         (string type, string source) = (fields[separator + 1], fields[separator + 2]);
         string fileSystem = type == "zfs" ? source.Split('/')[0] : fields[2];
-        return new Mount(Unescape(fields[4]), fileSystem, fileSystem) { IsSubfolder = fields[3] != "/", Source = Unescape(source) };
+        return new Mount(Unescape(fields[4]), fileSystem, fileSystem)
+        {
+            IsSubfolder = fields[3] != "/",
+            IsTemporary = type == "tmpfs" || TemporaryVolume().IsMatch(fields[3]),
+            Source = Unescape(source),
+        };
     }
 
     private static string Unescape(string field) =>
@@ -78,4 +86,7 @@ internal sealed partial record Mount(string Point, string FileSystem, string Dis
 
     [GeneratedRegex(@"\\[0-7]{3}")]
     private static partial Regex OctalEscape();
+
+    [GeneratedRegex(@"/volumes/([0-9a-f]{64}/_data$|kubernetes\.io~empty-dir/)")]
+    private static partial Regex TemporaryVolume();
 }

@@ -12,8 +12,9 @@ public sealed class ContainerFoldersTests : IDisposable
     private readonly ServeSite _site = new();
     private readonly List<Mount> _mounts = [new("/", "layer", "layer")];
 
-    public ContainerFoldersTests() =>
-        _site.Container = new ContainerFolders(Home, folder => _mounts.Last(mount => mount.Contains(folder)));
+    public ContainerFoldersTests() => _site.Container = new ContainerFolders(
+        Home, folder => _mounts.Last(mount => mount.Contains(folder)),
+        () => ImageContainer.ListDataFolders([.. _mounts.Select(static mount => $"1 0 8:1 / {mount.Point} rw - ext4 a rw")]));
 
     private ServedFolder Home => new(_site.Root.Of("home/server"));
 
@@ -37,13 +38,41 @@ public sealed class ContainerFoldersTests : IDisposable
         Assert.Equal(warns, _site.Container!.DescribeRisk(options) is not null);
     }
 
-    [Fact]
-    public void A_home_in_memory_is_no_volume()
+    [Theory]
+    [InlineData("/", "tmpfs", "a/server")]
+    [InlineData("/var/lib/docker/volumes/0f1e2d3c4b5a69780f1e2d3c4b5a69780f1e2d3c4b5a69780f1e2d3c4b5a6978/_data", "ext4", "a/server")]
+    [InlineData("/var/lib/kubelet/pods/1/volumes/kubernetes.io~empty-dir/home", "ext4", "a/server")]
+    [InlineData("/var/lib/docker/volumes/walrus/_data", "ext4", "home/server")]
+    public void A_home_that_ends_with_the_container_gets_no_data_folder(string source, string type, string folder)
     {
         MountAll("a");
-        _mounts.Add(new Mount(_site.Root.Of("home"), "memory", "memory") { Source = "tmpfs" });
+        _mounts.Add(Mount.Parse($"1 0 8:1 {source} {_site.Root.Of("home")} rw - {type} device rw"));
 
-        Assert.Equal(_site.Root.Of("a/server"), _site.Plan(Request("a")).DataFolder);
+        Assert.Equal(_site.Root.Of(folder), _site.Plan(Request("a")).DataFolder);
+    }
+
+    [Fact]
+    public void A_new_disk_beside_a_server_founds_no_second_one()
+    {
+        MountAll("a b");
+        _site.Start(Request("a"));
+
+        _site.AssertRefuses(Request("b"), $"To give it these disks, add `--data {_site.Root.Of("a/server")}`.");
+    }
+
+    [Theory]
+    [InlineData("a", false)]
+    [InlineData("a b", true)]
+    [InlineData("b", true)]
+    public void A_data_folder_on_a_disk_that_may_go_is_warned_of(string disks, bool warns)
+    {
+        MountAll("a b");
+        ServerOptions options = _site.Start(Request("a")) with { Disks = _site.Disks(disks) };
+        Directory.CreateDirectory(_site.Root.Of("a/slivers/node-0"));
+
+        string warning = _site.Container!.DescribeRisk(options) ?? "";
+
+        Assert.Equal(warns, warning.Contains($"keep {_site.Root.Of("a")} mounted", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -66,7 +95,7 @@ public sealed class ContainerFoldersTests : IDisposable
         ServerOptions options = _site.Plan(Request("a"));
 
         Assert.Equal(Home.Root, options.DataFolder);
-        Assert.StartsWith($"No volume is mounted for {Home.Root}, so", _site.Container!.DescribeRisk(options), StringComparison.Ordinal);
+        Assert.Contains($"volume is mounted for {Home.Root}, so", _site.Container!.DescribeRisk(options), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -75,7 +104,7 @@ public sealed class ContainerFoldersTests : IDisposable
         MountAll("a");
         Directory.CreateDirectory(_site.Root.Of("a/slivers/node-0"));
 
-        _site.AssertRefuses(Request("a"), $"OLD:{Home.Root} - >server.tar` and `docker cp - OLD:{_site.Root.Of("a")} <server.tar`");
+        _site.AssertRefuses(Request("a"), "do not remove that one. Copy the folder out with `docker cp`");
         Assert.False(Path.Exists(_site.Root.Of("a/server")));
     }
 

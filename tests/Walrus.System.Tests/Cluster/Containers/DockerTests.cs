@@ -46,7 +46,7 @@ public sealed class DockerTests(Lab lab) : IAsyncLifetime
         Assert.Matches("(?m)^root key +`walrus s3 env` prints it$", log);
         Assert.Matches("(?m)^data +/data/server$", log);
         Assert.Matches("(?m)^ports .* --s3-url and --dashboard-url$", log);
-        Assert.DoesNotContain("No volume is mounted", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("volume is mounted", log, StringComparison.Ordinal);
         Assert.Contains("Sign in", await _host.RunAsync("curl -fsSL http://127.0.0.1:31416/sign-in"), StringComparison.Ordinal);
         Assert.Contains("--s3-url", await _host.RunAsync($"{Exec} walrus s3 env 2>&1 >/dev/null"), StringComparison.Ordinal);
         await _host.RunAsync($"{Exec} walrus backup /tmp/walrus.backup");
@@ -120,23 +120,39 @@ public sealed class DockerTests(Lab lab) : IAsyncLifetime
     {
         await _host.RunAsync($"docker run -d --name walrus walrus-server {command}; await_ready walrus; {Exec} walrus s3 bucket list");
 
-        Assert.Contains($"Warning: No volume is mounted for {folders}, so", await _host.RunAsync(Log), StringComparison.Ordinal);
+        Assert.Contains($"Warning: No persistent volume is mounted for {folders}, so", await _host.RunAsync(Log), StringComparison.Ordinal);
+        Assert.Matches(@"No persistent\s+volume", await _host.RunAsync($"{Exec} walrus status"));
     }
 
     [Fact]
-    public async Task A_data_folder_in_the_layer_of_release_1_5_is_missed_until_the_manual_has_copied_it()
+    public async Task An_anonymous_home_gets_no_keys_and_a_new_disk_gets_no_second_server()
+    {
+        await _host.RunAsync("docker run -d --name walrus -v /home/app -v walrus:/data walrus-server serve /data; await_ready walrus");
+        Assert.Matches("(?m)^data +/data/server$", await _host.RunAsync($"{Log}; docker rm -fv walrus"));
+
+        string message = await _host.RefuseAsync("-v walrus:/data -v new:/new walrus-server serve /new");
+
+        Assert.Contains("add `--data /data/server`", message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("1654")]
+    [InlineData("0")]
+    public async Task A_data_folder_in_the_layer_of_release_1_5_is_missed_until_the_manual_has_copied_it(string user)
     {
         string released = await lab.LoadRelease15Async();
         await _host.RunAsync($"""
-            docker run --rm --user 0 -v walrus:/data --entrypoint chown {released} 1654:1654 /data
-            docker run -d --name walrus -v walrus:/data {Ports} {released} serve /data
+            docker run --rm --user 0 -v walrus:/data --entrypoint chown {released} {user}:{user} /data
+            docker run -d --name walrus --user {user} -v walrus:/data {Ports} {released} serve /data
             await_ready walrus
             {Exec} walrus s3 bucket create photos
             """);
         await _host.StoreAsync(Exec);
 
-        Assert.Contains("docker cp", await _host.RefuseAsync("-v walrus:/data walrus-server serve /data"), StringComparison.Ordinal);
-        await _host.RunAsync($"{Manual("Upgrade a container of release 1.5")}docker rm walrus-1.5\n{Start}");
+        string refusal = await _host.RefuseAsync($"--user {user} -v walrus:/data walrus-server serve /data");
+        Assert.Contains("docker cp", refusal, StringComparison.Ordinal);
+        string start = Start.Replace("--name walrus", $"--name walrus --user {user}", StringComparison.Ordinal);
+        await _host.RunAsync($"{Manual("Upgrade a container of release 1.5")}docker rm walrus-1.5\n{start}");
 
         await _host.AssertHasPhotoAsync(Exec);
     }
