@@ -78,10 +78,9 @@ internal static class RecoveredKeys
                 + "Add more disks.";
         }
 
-        int devices = RecoveryFolder.List(options).DistinctBy(folder => options.Hardware.FindMount(folder.Disk).Disk).Count();
-        return devices < RecoveryBody.SharesNeeded
+        return RecoveryFolder.List(options).Length < RecoveryBody.SharesNeeded
             ? "The keys are not on the disks, because their shares need two separate disks besides that of the data folder."
-            : "No disk has a readable share of the keys. The server writes shares only with --keys-on-disks true.";
+            : "No disk has a readable share of the keys. The server writes shares only to separate disks, and only with --keys-on-disks true.";
     }
 
     private static async Task<List<KeyShare>> ReadAsync(RecoveryFolder folder, string network, ProgressLog progress)
