@@ -2,7 +2,6 @@ using Walrus.Client.Files;
 using Walrus.Client.Text;
 using Walrus.Core.Files;
 using Walrus.Gateway.Administration;
-using Walrus.Hosting.Serving;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Hosting.Options;

@@ -1,4 +1,6 @@
 using System.Net;
+using Walrus.Client.Files;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Tls;
 
@@ -23,6 +25,17 @@ internal sealed class Listeners(ServerOptions options)
     public IPEndPoint S3 => new(options.S3Address, options.S3Port ?? ServerOptions.DefaultS3Port);
 
     public IPEndPoint Node(int index) => new(options.Bind, options.NodePort ?? options.NodeBasePort + index);
+
+    /// <summary>Tells the commands on this machine how to reach the server.</summary>
+    public void SaveAddresses(ServedFolder folder)
+    {
+        Uri gateway = LocalUrl(new(options.Bind, options.GatewayPort), usesTls: options is { Tls: not null, HasPrivateGateway: false });
+        Uri s3 = LocalUrl(S3, usesTls: options.Tls is not null);
+        PrivateFile.Write(folder.AddressFile, new ServedAddresses(gateway, s3, options.Tls?.Certificate).Format());
+
+        static Uri LocalUrl(IPEndPoint listener, bool usesTls) =>
+            new($"{(usesTls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp)}://{new IPEndPoint(Reachable(listener.Address), listener.Port)}");
+    }
 
     /// <summary>Returns the URL of a node that has no configured URL.</summary>
     public Uri DefaultNodeUrl(int index) => UrlOf(options.Bind, Node(index).Port, tls: null);

@@ -14,7 +14,6 @@ using Walrus.Hosting.Files;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
-using Walrus.Hosting.Serving;
 using Walrus.Hosting.Start;
 using Walrus.Hosting.Stores;
 using Walrus.Hosting.Transport;
@@ -176,7 +175,7 @@ public sealed class ServerProcess : IAsyncDisposable
         if (LedgerData is { } data)
             OpenLedgerFolder(data, genesis);
         _options.Served?.Save(_options);
-        ContainerFolders.OfProcess?.Settle(_options, Console.Error);
+        ContainerStart.Settle(_options, Console.Error);
 
         Parts = new ProcessParts
         {

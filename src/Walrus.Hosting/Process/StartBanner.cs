@@ -34,7 +34,7 @@ internal static class StartBanner
             console.WriteLine($"s3                   off: {obstacle}");
         if (process.Parts.S3 is { } s3)
             PrintS3(console, options, s3, services);
-        if (ContainerPorts.Describe(options) is { } ports)
+        if (ContainerStart.DescribePorts(options) is { } ports)
             console.WriteLine($"ports                {ports}");
         PrintCleartext(console, options, process.Parts);
         if (OpenGateway.Describe(options) is { } open)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Walrus.Client.Files;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Tls;
 

@@ -12,6 +12,7 @@ using Walrus.Core.Parameters;
 using Walrus.Dashboard.SignIn;
 using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
@@ -60,7 +61,7 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
 
         foreach ((string name, string? value) in ListLines(summary, options.Served, signIn).Where(static line => line.Value is not null))
             await output.WriteLineAsync($"{name,-12} {value!.Visible()}");
-        if (ContainerPorts.Describe(options) is { } ports)
+        if (ContainerStart.DescribePorts(options) is { } ports)
             await output.WriteLineAsync($"{"ports",-12} {ports}");
         await output.WriteLineAsync("ready");
     }

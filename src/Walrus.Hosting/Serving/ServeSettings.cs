@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Walrus.Client.Files;
 using Walrus.Client.Text;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.S3;
 

@@ -1,4 +1,3 @@
-using System.Net;
 using Walrus.Client.Files;
 using Walrus.Core.Files;
 using Walrus.Hosting.Hardware;
@@ -59,17 +58,6 @@ internal sealed record ServedServer(ServedFolder Folder, ServeSettings Settings)
     {
         Settings.Save(Folder);
         options.Tls?.Renew?.Invoke(Started);
-        SaveAddresses(Folder, options);
+        new Listeners(options).SaveAddresses(Folder);
     }
-
-    /// <summary>Tells the commands on this machine how to reach a server.</summary>
-    public static void SaveAddresses(ServedFolder folder, ServerOptions options)
-    {
-        Uri gateway = LocalUrl(options.Bind, options.GatewayPort, usesTls: options is { Tls: not null, HasPrivateGateway: false });
-        Uri s3 = LocalUrl(options.S3Address, options.S3Port ?? ServerOptions.DefaultS3Port, usesTls: options.Tls is not null);
-        PrivateFile.Write(folder.AddressFile, new ServedAddresses(gateway, s3, options.Tls?.Certificate).Format());
-    }
-
-    private static Uri LocalUrl(IPAddress bind, int port, bool usesTls) =>
-        new($"{(usesTls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp)}://{new IPEndPoint(Listeners.Reachable(bind), port)}");
 }

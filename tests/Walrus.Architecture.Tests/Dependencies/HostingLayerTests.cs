@@ -24,7 +24,8 @@ public sealed class HostingLayerTests
     private static readonly string[] Exceptions =
     [
         "Options/ServerCommand.cs: DevelopmentDeployment", "Options/ServerCommand.cs: OpenApiCommand",
-        "Options/ServerCommand.cs: HealthPage", "Options/ServerCommand.cs: OptionsPage", "Options/ServerOptions.cs: ServedServer",
+        "Options/ServerCommand.cs: HealthPage", "Options/ServerCommand.cs: OptionsPage", "Options/ServerCommand.cs: S3CheckCommand",
+        "Options/ServerOptions.cs: ServedServer",
     ];
 
     private static readonly string[] Files =

@@ -1,9 +1,8 @@
 using Walrus.Client.Files;
 using Walrus.Hosting.Hardware;
-using Walrus.Hosting.Options;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Hosting.Serving;
+namespace Walrus.Hosting.Options;
 
 /// <summary>Keeps a server's files out of the layer of its container, which is deleted with the container.</summary>
 /// <param name="home">The data folder that <c>walrus serve</c> would use by default outside a container.</param>
@@ -77,28 +76,6 @@ internal sealed class ContainerFolders(ServedFolder home, Func<string, Mount> fi
             throw new OptionException(
                 $"{disk} belongs to a server whose data folder is not there. Name that folder with --data. If it is in an older "
                 + $"container, do not remove that one. {SeeUpgrade} Nothing was changed.");
-        }
-    }
-
-    /// <summary>
-    /// Warns of folders that do not last, and prepares the data folder for the commands that run in the container. A failure does not stop
-    /// the server, because one with a full disk can still serve reads.
-    /// </summary>
-    public void Settle(ServerOptions options, TextWriter error)
-    {
-        if (DescribeRisk(options) is { } risk)
-            error.WriteLine($"Warning: {risk}");
-        if (options.DataFolder is not { } data)
-            return;
-        try
-        {
-            ImageContainer.ProvideTemporaryFolder(Path.GetFullPath(data), creates: true);
-            if (options.Served is null && (options.Roles & (ServerRoles.Gateway | ServerRoles.S3)) != 0)
-                ServedServer.SaveAddresses(new ServedFolder(data), options);
-        }
-        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
-        {
-            error.WriteLine($"Warning: `walrus` may not work in this container, because {data} cannot be written: {ex.Message}");
         }
     }
 

@@ -1,6 +1,6 @@
 using Walrus.Core.Files;
 
-namespace Walrus.Hosting.Serving;
+namespace Walrus.Hosting.Files;
 
 /// <summary>Writes small files that only their owner can read.</summary>
 internal static class PrivateFile
