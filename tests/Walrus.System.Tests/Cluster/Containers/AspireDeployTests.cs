@@ -36,7 +36,6 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
     public async Task A_deployment_starts_without_restarts_serves_a_browser_and_can_be_repeated()
     {
         await lab.LoadImageAsync();
-        await lab.RunOutsideAsync("dotnet build AppHost");
 
         string printed = await DeployAsync(Values, LabKubernetes.Commands(Page, "Deploy"));
         await cluster.AssertNoContainerHasRestartedAsync();

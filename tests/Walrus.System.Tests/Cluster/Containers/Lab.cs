@@ -63,9 +63,8 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>Builds this clone's image once, with the manual's command, and returns its name in the Docker engine.</summary>
     public Task<string> LoadImageAsync() => Once("clone", async () =>
     {
-        // Only the machine can download packages.
         await RunOutsideAsync("""
-            dotnet restore src/Walrus.Server
+            dotnet build AppHost
             dotnet restore src/Walrus.Cli
             dotnet restore src/Walrus.Server/Image/Precompile.proj --use-current-runtime
             """);
@@ -77,6 +76,7 @@ public sealed class Lab : IAsyncLifetime
     public Task<string> LoadRelease15Async() => Once(ReleasedServer.Release15, async () =>
     {
         await ReleasedServer.BuildCommandAsync(ReleasedServer.Release15);
+        await RunOutsideAsync($"cd {Release15Source}; dotnet restore src/Walrus.Server; dotnet restore src/Walrus.Cli");
         await RunAsync($"""
             cd {Release15Source}
             RunAnalyzers=false dotnet publish src/Walrus.Server -t:PublishContainer -p:ContainerImageTag=released-1.5
@@ -92,9 +92,6 @@ public sealed class Lab : IAsyncLifetime
 
     /// <summary>Runs a script that may fail.</summary>
     public Task<ShellResult> TryRunAsync(string script) => FinishAsync(StartProcess(InLab(script)));
-
-    /// <summary>Runs a script in the machine's own network, which can download packages.</summary>
-    public async Task RunOutsideAsync(string script) => Require(script, await FinishAsync(StartProcess(["bash", "-ec", script])));
 
     /// <summary>Starts a script that runs until it is killed, or the lab ends. The caller must read its output.</summary>
     public Process Start(string script)
@@ -126,6 +123,13 @@ public sealed class Lab : IAsyncLifetime
 
     private Task<string> Once(string name, Func<Task<string>> build) =>
         _images.TryGetValue(name, out Task<string>? image) ? image : _images[name] = build();
+
+    /// <summary>
+    /// Runs a script in the machine's own network, which can download packages. It restores with the lab's settings, so that a restore in
+    /// the lab finds nothing to do.
+    /// </summary>
+    private async Task RunOutsideAsync(string script) =>
+        Require(script, await FinishAsync(StartProcess(["env", "NuGetAudit=false", "bash", "-ec", script])));
 
     private string[] InLab(string script) => [.. Enter, "bash", "-e", "-o", "pipefail", "-c", $"source tests/lab/env.sh\n{script}"];
 
