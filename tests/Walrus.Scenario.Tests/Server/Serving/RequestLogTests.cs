@@ -31,11 +31,11 @@ public sealed class RequestLogTests : IAsyncDisposable
         await _site.StopAsync();
 
         JsonElement[] bulks = Read("DeleteObjects");
-        Assert.Equal(["photos 200 1", "vault 200 1"], bulks.Select(static line => Show(line, "bucket", "status", "refused")));
-        Assert.Equal(
+        AssertLines(["photos 200 1", "vault 200 1"], bulks.Select(static line => Show(line, "bucket", "status", "refused")));
+        AssertLines(
             ["kept refused AccessDenied", "other deleted -", "held refused AccessDenied"],
             from line in bulks from key in line.GetProperty("deletions").EnumerateArray() select Show(key, "key", "outcome", "error"));
-        Assert.Equal(
+        AssertLines(
             [$"vault held {held} 403", $"photos kept {kept} 204"],
             Read("DeleteVersion").Select(static line => Show(line, "bucket", "key", "version", "status")));
         Assert.Contains(warnings, static line => line.Contains("refused DeleteObjects on 'photos/kept'", StringComparison.Ordinal));
@@ -57,7 +57,7 @@ public sealed class RequestLogTests : IAsyncDisposable
         await SendAsync($"PUT /photos/parts?partNumber=1&uploadId={upload}", headers: From("/photos/a%20b"));
         await _site.StopAsync();
 
-        Assert.Equal([$"photos a b {version}", "missing c -", null], Read("CopyObject").Select(ShowSource));
+        AssertLines([$"photos a b {version}", "missing c -", null], Read("CopyObject").Select(ShowSource));
         Assert.Equal($"photos a b {version}", ShowSource(Assert.Single(Read("UploadPartCopy"))));
 
         static Dictionary<string, string> From(string source) => new() { ["x-amz-copy-source"] = source };
@@ -77,12 +77,16 @@ public sealed class RequestLogTests : IAsyncDisposable
             ids.Add(Find((await _site.SendAsync(new HttpRequestMessage(HttpMethod.Get, $"http://127.0.0.1{target}"))).Text, "RequestId"));
         await _site.StopAsync();
 
-        Assert.Equal(
+        AssertLines(
             [$"{ids[0]} /photos/a InvalidArgument", $"{ids[1]} /photos/{longKey} KeyTooLongError", $"{ids[2]} /photos/b InvalidURI"],
             Read("Unknown").Select(static line => Show(line, "id", "path", "error")));
         Assert.All(Read("Unknown"), static line => Assert.Equal("127.0.0.1 GET 400", Show(line, "address", "method", "status")));
         Assert.DoesNotContain("private", await File.ReadAllTextAsync(Log), StringComparison.Ordinal);
     }
+
+    /// <summary>A line is added after its response has been sent, so the next request's line may come first.</summary>
+    private static void AssertLines(string?[] expected, IEnumerable<string?> actual) =>
+        Assert.Equal(expected.Order(StringComparer.Ordinal), actual.Order(StringComparer.Ordinal));
 
     private static string Show(JsonElement line, params string[] fields) =>
         string.Join(' ', fields.Select(field => line.TryGetProperty(field, out JsonElement value) ? value.ToString() : "-"));
