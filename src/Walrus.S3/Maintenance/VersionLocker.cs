@@ -39,9 +39,17 @@ internal sealed class VersionLocker(
     /// <summary>Waits until the network enforces the version's lock. Returns immediately if the lock is not in compliance mode.</summary>
     public async Task<ObjectSummary> SecureAsync(ObjectSummary version, CancellationToken cancellationToken)
     {
-        if (version.Attributes.CompliantUntil is not null)
-            await SecureAsync(version.Id, cancellationToken);
-        return version;
+        try
+        {
+            if (version.Attributes.CompliantUntil is not null)
+                await SecureAsync(version.Id, cancellationToken);
+            return version;
+        }
+        catch (S3Exception ex) when (ex.Code == nameof(S3Exception.QuotaExceeded))
+        {
+            // The lock is committed and cannot be undone, so the client must not take the answer for a refusal.
+            throw S3Exception.SlowDown($"The version is locked, but the network does not enforce that yet. {ex.Message}");
+        }
     }
 
     public async Task SecureAsync(long version, CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using Walrus.Client.S3;
 using Walrus.Grains.Health;
 using Walrus.Ledger.Commands;
 using Walrus.S3.Content;
+using Walrus.S3.Content.Room;
 using Walrus.S3.Tests.Maintenance;
 using Walrus.Testing;
 
@@ -133,6 +134,44 @@ public sealed class RoomTests(Networks networks)
 
         Assert.InRange((await bucket.GetStatusAsync()).EpochsCovered!.Value, 14UL, 45UL);
         Assert.Contains("14 days", FindReason(bucket, Problems.S3MaintenanceFailing), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_lock_without_room_is_not_reported_as_refused_and_is_enforced_later()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket other = await network.CreateBucketAsync("other", "full");
+        TestBucket bucket = await (await network.CreateBucketAsync("bucket", "compact")).EnableLockAsync();
+        await other.PutSizesAsync(700_000);
+        await bucket.PutSizesAsync(400_000);
+        await LeaveRoomAsync(bucket, Reserve);
+
+        Reply reply = (await bucket.RetainAsync("400000", days: 5)).Is("503 SlowDown");
+
+        Assert.Contains("The version is locked, but the network does not enforce that yet.", reply.Text, StringComparison.Ordinal);
+        Assert.Equal(["COMPLIANCE"], (await bucket.GetAsync("400000?retention")).All("Mode"));
+        await other.DeleteAsync("700000");
+        await Until("the lock is enforced", async () =>
+        {
+            await bucket.WaitAsync(minutes: 5);
+            return bucket.PermanentEpochsOf((await bucket.LocateAsync("400000")).BlobIds[0]) is not null;
+        });
+    }
+
+    [Fact]
+    public async Task Locks_leave_the_room_to_pack_the_waiting_files()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        StoreBudget budget = bucket.Service<StoreBudget>();
+        Demand everything = new(NodeCapacity, DiskBytes: 0, new StorePlan(StorePurpose.Lock));
+        await budget.MeasureAsync();
+        long missing = budget.FindShortage(everything)!.Bytes;
+
+        await bucket.PutSizesAsync(FileBytes, FileBytes + 1);
+
+        Assert.Equal(2, (await budget.MeasureAsync()).PendingFiles);
+        Assert.InRange(budget.FindShortage(everything)!.Bytes - missing, 2 * FileBytes, Reserve);
     }
 
     private static string? FindReason(TestBucket bucket, ProblemKind problem) =>
