@@ -1,5 +1,6 @@
 using Walrus.Client.Buffers;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Hosting.Start;
 using Walrus.Hosting.Stores;
 using Walrus.S3.Catalog;
 using Walrus.Storage;
@@ -63,11 +64,10 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         Progress.Report($"Restoring S3's names", cancellationToken);
         await using Stream holds = ExistingHolds.Count == 0 ? Stream.Null : await SaveExistingHoldsAsync(catalog);
         ReplacedBlobs? replaced = hasNames && Existing is not null ? await ListReplacedBlobsAsync(catalog) : null;
-        CommitMark remembered = await CommitGuard.ReadSavedAsync(new StorageFactory(Options).CreateMarkBookmark());
         SavedCatalog names = DescribeNames(ReadFiles(cancellationToken, BackupArchive.PackedFiles)) with
         {
             Replaced = replaced,
-            KnownGeneration = Math.Max(remembered.Generation, Existing?.Generation ?? 0),
+            KnownGeneration = await FindLatestGenerationAsync(cancellationToken),
         };
         if (hasNames)
             Keep(await catalog.MoveAsideAsync(Aside));
@@ -190,6 +190,34 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         catch (InvalidDataException exception)
         {
             Progress.Warn($"The server cannot keep the blobs that only the replaced database needs. {exception.Message}");
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Returns the latest generation of S3's commits that a process may remember. Each restore of the ledger has begun one, which matters
+    /// if the database is lost and this host is not a gateway.
+    /// </summary>
+    private async Task<long> FindLatestGenerationAsync(CancellationToken cancellationToken)
+    {
+        DateTimeOffset? restored = LedgerStore.Of(Options) is { } store ? await store.FindFinishedRestoreAsync(cancellationToken) : null;
+        long?[] known =
+        [
+            Existing?.Generation, await FindRememberedGenerationAsync(), restored?.ToUnixTimeMilliseconds(),
+            new RestoreDates(Options).FindLastHandled()?.ToUnixTimeMilliseconds(),
+        ];
+        return known.Max() ?? 0;
+    }
+
+    private async Task<long?> FindRememberedGenerationAsync()
+    {
+        try
+        {
+            return (await CommitGuard.ReadSavedAsync(new StorageFactory(Options).CreateMarkBookmark())).Generation;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or StorageException)
+        {
+            Progress.Warn($"Cannot read which of S3's commits this host has seen. The restore goes on without that. {exception.Message}");
             return null;
         }
     }

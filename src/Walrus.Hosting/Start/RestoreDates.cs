@@ -12,6 +12,9 @@ namespace Walrus.Hosting.Start;
 /// </summary>
 internal sealed class RestoreDates(ServerOptions options)
 {
+    /// <summary>Returns the date that follows another. S3 compares dates in whole milliseconds.</summary>
+    public static DateTimeOffset After(DateTimeOffset date) => date.AddMilliseconds(1);
+
     /// <inheritdoc cref="DataFolder.LastRestore"/>
     public DateTimeOffset? FindLastHandled() =>
         options.Data?.LastRestore is var file && File.Exists(file)
@@ -30,7 +33,7 @@ internal sealed class RestoreDates(ServerOptions options)
             .. traces.Select(static trace => trace.Time),
         ];
         DateTimeOffset now = time.GetUtcNow();
-        return found.Max() is { } latest && latest >= now ? latest.AddTicks(1) : now;
+        return found.Max() is { } latest && latest >= now ? After(latest) : now;
     }
 
     private static DateTimeOffset? FindTakeover(RecoveryFolder folder)

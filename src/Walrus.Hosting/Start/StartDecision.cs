@@ -92,7 +92,7 @@ internal static class StartDecision
     private static DateTimeOffset? FindLastRestore(StartEvidence evidence, bool isFlagged)
     {
         DateTimeOffset? known = evidence.IsRestoreNew ? evidence.Restored : evidence.LastRestore;
-        return !isFlagged ? known : known >= evidence.Now ? known.Value.AddTicks(1) : evidence.Now;
+        return !isFlagged ? known : known >= evidence.Now ? RestoreDates.After(known.Value) : evidence.Now;
     }
 
     private static bool IsNew(StartEvidence evidence) => evidence is { Network: null, Follows: false, CommitteeOrders: false };

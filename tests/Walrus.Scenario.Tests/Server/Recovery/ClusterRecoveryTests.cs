@@ -187,18 +187,16 @@ public sealed class ClusterRecoveryTests(PostgresServer postgres) : IAsyncDispos
         await StartAsync(gateways: 1);
         await _users.Management.TakeSnapshotAsync(CancellationToken.None);
         string archive = Path.Combine(_cluster.DataOf(Gateway), "names.zip");
-        string[] options = _cluster.ArgumentsOf(Gateway);
         await _cluster.QueryAsync("SELECT pg_advisory_xact_lock(hashtextextended('walrus s3 names', 0)); DROP SCHEMA walrus_s3 CASCADE");
         await Until("S3 reports the loss", async () => await _users.FindAsync("any") != HttpStatusCode.NotFound && HasProblem(Gateway));
 
         await _users.Management.RestoreAsync(CancellationToken.None);
         await _users.VerifyAsync();
 
-        (await RecoveryChecks.RunAsync(["backup", archive, .. options], _cluster.SettingsOf(Gateway))).Succeeded();
+        await RunAsync(Gateway, "backup", archive);
         await _users.TryPutAsync("dropped", S3Users.Small);
         await _cluster.StopAllAsync();
-        string[] restore = ["restore", archive, "--only", "names", "--replace", .. options];
-        (await RecoveryChecks.RunAsync(restore, _cluster.SettingsOf(Gateway))).Succeeded();
+        await RunAsync(Gateway, "restore", archive, "--only", "names", "--replace");
         await _cluster.StartAllAsync();
         await _users.VerifyAsync();
         Assert.Equal(HttpStatusCode.NotFound, await _users.FindAsync("dropped"));
@@ -211,8 +209,7 @@ public sealed class ClusterRecoveryTests(PostgresServer postgres) : IAsyncDispos
     {
         await StartAsync(gateways: 1);
         string archive = Path.Combine(_cluster.DataOf(Gateway), "names.zip");
-        string[] options = _cluster.ArgumentsOf(Gateway);
-        (await RecoveryChecks.RunAsync(["backup", archive, .. options], _cluster.SettingsOf(Gateway))).Succeeded();
+        await RunAsync(Gateway, "backup", archive);
         long nextYear = DateTimeOffset.UtcNow.AddYears(1).ToUnixTimeMilliseconds();
         await _cluster.QueryAsync($"UPDATE walrus_s3.commit_count SET commits = {nextYear} WHERE process = ''");
         await _users.TryPutAsync("dropped", S3Users.Small);
@@ -221,11 +218,72 @@ public sealed class ClusterRecoveryTests(PostgresServer postgres) : IAsyncDispos
         if (!hasDatabase)
             await _cluster.QueryAsync("DROP SCHEMA walrus_s3 CASCADE");
 
-        string[] restore = ["restore", archive, "--only", "names", "--replace", .. options];
-        (await RecoveryChecks.RunAsync(restore, _cluster.SettingsOf(Gateway))).Succeeded();
+        await RunAsync(Gateway, "restore", archive, "--only", "names", "--replace");
         await _cluster.StartAllAsync();
 
         Assert.Equal(HttpStatusCode.NotFound, await _users.FindAsync("dropped"));
+        await _users.VerifyAsync();
+    }
+
+    [Fact]
+    public async Task Later_restores_follow_a_restore_that_was_dated_by_a_clock_that_was_ahead()
+    {
+        await StartAsync(gateways: 1);
+        string archive = Path.Combine(_cluster.DataOf(Gateway), "all.zip");
+        await RunAsync(Gateway, "backup", archive);
+        await _cluster.StopAllAsync();
+        await File.WriteAllTextAsync(Path.Combine(_cluster.DataOf(Gateway), "last-restore"), $"{DateTimeOffset.UtcNow.AddYears(1):O}");
+        await RunAsync(Gateway, "restore", archive, "--replace", "--discard-newer");
+        await _cluster.StartAllAsync();
+        await _users.VerifyAsync();
+        await StopGatewayAsync(Gateway);
+        await _cluster.StopAllAsync();
+
+        // Neither the database nor this host knows how far the gateway has counted.
+        await _cluster.QueryAsync("DROP SCHEMA walrus_s3 CASCADE");
+        await RunAsync(0, "restore", archive, "--only", "names", "--replace");
+        await _cluster.StartAllAsync();
+
+        Assert.Equal(HttpStatusCode.OK, await _users.FindAsync("first-small"));
+        await _users.VerifyAsync();
+    }
+
+    [Fact]
+    public async Task The_flag_accepts_a_loss_after_a_restore_that_was_dated_by_a_clock_that_was_ahead()
+    {
+        await StartAsync(gateways: 1);
+        await StopGatewayAsync(Gateway);
+        await File.WriteAllTextAsync(Path.Combine(_cluster.DataOf(Gateway), "last-restore"), "2100-01-01T00:00:00Z");
+        await _cluster.StartAsync(Gateway);
+        await _users.PutAsync("second", S3Users.Small);
+        await StopGatewayAsync(Gateway);
+        await _cluster.QueryAsync("DELETE FROM walrus_s3.commit_count WHERE process <> ''");
+
+        await _cluster.StartAsync(Gateway, "--ledger-was-restored");
+
+        await _users.VerifyAsync();
+    }
+
+    [Fact]
+    public async Task A_restore_warns_of_a_mark_that_it_cannot_read_and_goes_on()
+    {
+        await StartAsync(gateways: 1);
+        string archive = Path.Combine(_cluster.DataOf(Gateway), "names.zip");
+        await RunAsync(Gateway, "backup", archive);
+        await StopGatewayAsync(Gateway);
+        await _cluster.StopAllAsync();
+        string[] marks = Directory.GetFiles(Path.Combine(_cluster.DataOf(Gateway), "checkpoints"), "s3-commits*");
+        foreach (string mark in marks)
+        {
+            File.Delete(mark);
+            File.CreateSymbolicLink(mark, mark);
+        }
+
+        CommandRun result = await RunAsync(Gateway, "restore", archive, "--only", "names", "--replace");
+
+        Assert.Contains("Cannot read which of S3's commits this host has seen", result.Error, StringComparison.Ordinal);
+        Array.ForEach(marks, File.Delete);
+        await _cluster.StartAllAsync();
         await _users.VerifyAsync();
     }
 
@@ -241,7 +299,7 @@ public sealed class ClusterRecoveryTests(PostgresServer postgres) : IAsyncDispos
         _cluster.Database = await postgres.CreateDatabaseAsync($"empty_{Guid.NewGuid():N}");
         string refusal = await HostedServer.RefusalAsync(_cluster.ArgumentsOf(0), _cluster.SettingsOf(0));
         Assert.Contains("walrus restore --from-disks", refusal, StringComparison.Ordinal);
-        await RestoreFromDisksAsync();
+        await RunAsync(0, "restore", "--from-disks");
         const string Flag = "--ledger-was-restored";
         await Task.WhenAll(_cluster.StartAsync(0), _cluster.StartAsync(1, Flag), _cluster.StartAsync(Gateway, Flag));
         await _users.Management.RestoreAsync(CancellationToken.None);
@@ -299,8 +357,8 @@ public sealed class ClusterRecoveryTests(PostgresServer postgres) : IAsyncDispos
         await guard.Saved;
     }
 
-    private async Task RestoreFromDisksAsync() =>
-        (await RecoveryChecks.RunAsync(["restore", "--from-disks", .. _cluster.ArgumentsOf(0)], _cluster.SettingsOf(0))).Succeeded();
+    private async Task<CommandRun> RunAsync(int host, params string[] command) =>
+        (await RecoveryChecks.RunAsync([.. command, .. _cluster.ArgumentsOf(host)], _cluster.SettingsOf(host))).Succeeded();
 
     private async Task<ObjectId> FindNewestBlobAsync() => BcsFormat.FromBytes<ObjectId>(
         (byte[])(await _cluster.QueryAsync($"SELECT object_id FROM walrus_s3.blob WHERE bucket <> 0 AND live >= {S3Users.Large} "
