@@ -56,7 +56,8 @@ mount_files() {
   mount -t overlay overlay -o "lowerdir=$tools/packages/usr:/usr" /usr
   mount -t overlay overlay -o "lowerdir=/etc,upperdir=$machine/etc,workdir=$machine/etc-work" /etc
   mount --bind "$machine/libexec" /usr/libexec
-  for volume in {0..23}; do
+  # A volume serves only one claim, so that each gets an empty one. The suite makes 28 claims.
+  for volume in {0..39}; do
     truncate -s 4G "$LAB/volume-$volume.img"
     mkfs.ext4 -q -J size=8 -E root_owner=$root:$root "$LAB/volume-$volume.img"
     mkdir "$machine/volumes/$volume"
