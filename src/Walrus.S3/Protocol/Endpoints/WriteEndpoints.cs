@@ -98,8 +98,25 @@ internal sealed class WriteEndpoints(
             || EncryptionHeaders.ReadCustomerKey(request, EncryptionHeaders.OfSource) is not null;
     }
 
-    private async Task<ObjectSummary> SecureAsync(S3Request request, Task<ObjectSummary> storing) =>
-        await locker.SecureAsync(await storing, request.Aborted);
+    /// <summary>
+    /// Waits until the network enforces the new version's lock. A lack of capacity or funds stays a 403 here, because clients retry after a
+    /// 503, and each attempt would add a version that nobody can delete.
+    /// </summary>
+    private async Task<ObjectSummary> SecureAsync(S3Request request, Task<ObjectSummary> storing)
+    {
+        ObjectSummary stored = await storing;
+        try
+        {
+            if (stored.Attributes.CompliantUntil is not null)
+                await locker.SecureAsync(stored.Id, request.Aborted);
+            return stored;
+        }
+        catch (S3Exception ex) when (ex.Code == nameof(S3Exception.QuotaExceeded))
+        {
+            throw S3Exception.QuotaExceeded(
+                $"Version {stored.VersionName} is stored and locked, but the network does not enforce the lock yet. {ex.Message}");
+        }
+    }
 
     private Task<ObjectSummary> CommitAsync(S3Request request, NewPart part, ChecksumAlgorithm algorithm, ObjectMetadata metadata) =>
         catalog.WriteAsync(

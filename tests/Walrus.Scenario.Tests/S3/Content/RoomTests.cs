@@ -159,6 +159,22 @@ public sealed class RoomTests(Networks networks)
     }
 
     [Fact]
+    public async Task A_locked_copy_without_room_gets_an_error_that_clients_do_not_retry()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
+        TestBucket bucket = await (await network.CreateBucketAsync("bucket", "compact")).EnableLockAsync();
+        await bucket.PutSizesAsync(400_000);
+        await LeaveRoomAsync(bucket, Reserve + 50_000);
+
+        Reply reply = await bucket.SendAsync("PUT copy", [], $"{Locks.Header(days: 5)}|x-amz-copy-source: {bucket.Name}/400000");
+
+        reply.Is("403 QuotaExceeded");
+        string version = Assert.Single((await bucket.GetAsync("?versions&prefix=copy")).All("VersionId"));
+        Assert.Contains($"Version {version} is stored and locked", reply.Text, StringComparison.Ordinal);
+        Assert.Equal(["COMPLIANCE"], (await bucket.GetAsync("copy?retention")).All("Mode"));
+    }
+
+    [Fact]
     public async Task Locks_leave_the_room_to_pack_the_waiting_files()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, nodeCapacity: NodeCapacity);
