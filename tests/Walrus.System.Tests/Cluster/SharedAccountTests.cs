@@ -71,13 +71,16 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
             new(Membership.Postgres, Nodes: 2, Shards: 10) { SharesAccount = true, HasLinks = true, Epoch = TimeSpan.FromDays(1) };
         await using ServerCluster cluster = _cluster = await ServerCluster.StartAsync(plan, postgres, redis);
         ulong price = await StoreDifferentBlobsAsync();
-        await AssertOnePaymentAsync("no kill", price, gateway: 0, async blob =>
+        ulong[] costs = await AssertOnePaymentAsync("no kill", price, gateway: 0, async blob =>
         {
             cluster.SetLinks(LinkState.Silent);
             Put[] puts = await SendAsync(blob, Stores, static index => index % 2);
             cluster.SetLinks(LinkState.Open);
             return puts;
         });
+
+        // Only the store that paid knows the price, so the others that report it have shared its result.
+        Assert.InRange(costs.Count(cost => cost == price), 2, Stores);
         foreach (Step step in Enum.GetValues<Step>())
         {
             int leader = (int)step % 2;
@@ -103,14 +106,19 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
         return price;
     }
 
-    private async Task AssertOnePaymentAsync(string name, ulong price, int gateway, Func<byte[], Task<Put[]>> store)
+    /// <summary>
+    /// Returns the costs that the stores report. One that has stopped waiting for the grain finds the object on the ledger, and reports 0.
+    /// </summary>
+    private async Task<ulong[]> AssertOnePaymentAsync(string name, ulong price, int gateway, Func<byte[], Task<Put[]>> store)
     {
         long started = Stopwatch.GetTimestamp();
         byte[] blob = NewBlob();
         LedgerAccount before = await AccountAsync(gateway);
         string[] answers = await Task.WhenAll((await store(blob)).Select(static put => put.Answer));
         Assert.Equal(Stores, answers.Length);
-        JsonElement created = Created(Assert.Single(answers.Distinct())).GetProperty("blobObject");
+        IEnumerable<string> unpriced =
+            answers.Select(answer => answer.Replace($"\"cost\":{price}}}", "\"cost\":0}", StringComparison.Ordinal));
+        JsonElement created = Created(Assert.Single(unpriced.Distinct())).GetProperty("blobObject");
         LedgerAccount after = await AccountAsync(gateway);
         Assert.Equal(created.GetProperty("id").GetString(), Assert.Single(after.Objects.Except(before.Objects)).Id.ToString());
         Assert.Equal(price, before.Balance - after.Balance);
@@ -118,7 +126,8 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
             blob,
             await _cluster.Gateway(gateway)
                 .GetByteArrayAsync(new Uri($"/v1/blobs/{created.GetProperty("blobId")}", UriKind.Relative), Test));
-        output.WriteLine($"{name}: {Stores} equal answers, one object, one payment, {Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s");
+        output.WriteLine($"{name}: {Stores} answers, one object, one payment, {Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s");
+        return [.. answers.Select(static answer => Created(answer).GetProperty("cost").GetUInt64())];
     }
 
     /// <summary>Spreads the requests over both gateways and kills the leading gateway, whose clients then retry at the other.</summary>
