@@ -26,6 +26,21 @@ public sealed class SilentProcessTests(GatewayFixture fixture)
     }
 
     [Fact]
+    public async Task A_store_that_finds_its_object_on_the_ledger_reports_no_cost()
+    {
+        TestPublisher publisher = CreatePublisher(ping: () => _thaw.Task);
+        Arrival arrival = publisher.Publisher.Now();
+        byte[] bytes = GatewayFixture.Bytes(354, 1003);
+        var payer = Assert.IsType<PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes, arrival: arrival));
+
+        var other = Assert.IsType<PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes, arrival: arrival));
+
+        Assert.NotEqual(0ul, payer.Cost);
+        Assert.Equal((payer.Blob.Id, 0ul), (other.Blob.Id, other.Cost));
+        Assert.Equal(1, publisher.Registrations);
+    }
+
+    [Fact]
     public async Task A_later_store_gets_its_own_object_after_the_blocked_calls_have_arrived()
     {
         TestPublisher publisher = CreatePublisher(ping: () => _thaw.Task);
