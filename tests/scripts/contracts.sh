@@ -12,11 +12,12 @@ run_contracts() {
   check_nft_sample
 }
 
-# The proofs of tests/vectors/evm.json, or of WALRUS_EVM_VECTORS, on two EVMs.
+# The proofs of tests/vectors/evm.json, or of WALRUS_EVM_VECTORS, on two EVMs. They need the output of `forge build` or `forge test`.
 run_recorded_proofs() {
-  run_reporting RecordedProofs 1 in_contracts timeout --foreground 15m node --enable-source-maps \
+  run_reporting RecordedProofs 1 in_contracts timeout --foreground 15m node --test --test-isolation=none \
     --test-reporter spec --test-reporter-destination stdout \
-    --test-reporter ../clients/typescript/scripts/trx.js --test-reporter-destination "$results/RecordedProofs.trx" scripts/test.js
+    --test-reporter ../clients/typescript/scripts/trx.js --test-reporter-destination "$results/RecordedProofs.trx" \
+    'test/recorded/*.test.ts'
 }
 
 # The same with those that the suite has just recorded from running networks.

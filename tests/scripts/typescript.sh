@@ -13,11 +13,11 @@ run_typescript() {
   run_node TypeScript test
 }
 
-# run_node REPORT FOLDER: the client's test files in this folder.
+# run_node REPORT FOLDER: the client's test files in this folder. They share one process, because loading takes longer than most tests.
 run_node() {
-  run_reporting "$1" 1 in_client timeout --foreground 15m node --enable-source-maps \
+  run_reporting "$1" 1 in_client timeout --foreground 15m node --test --test-isolation=none \
     --test-reporter spec --test-reporter-destination stdout \
-    --test-reporter ./scripts/trx.js --test-reporter-destination "$results/$1.trx" scripts/test.js "$2"
+    --test-reporter ./scripts/trx.js --test-reporter-destination "$results/$1.trx" "$2/*.test.ts"
 }
 
 in_client() (

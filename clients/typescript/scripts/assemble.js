@@ -2,9 +2,8 @@
 import { execFileSync, execSync } from 'node:child_process';
 import { copyFileSync, cpSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-export const source = fileURLToPath(new URL('..', import.meta.url));
+export const source = join(import.meta.dirname, '..');
 
 // On Windows, npm is a script that only a shell can start.
 export function npm(command, cwd) {

@@ -9,7 +9,7 @@ const { outputFiles } = await build({
   bundle: true,
   platform: 'browser',
   format: 'esm',
-  target: 'es2022',
+  target: 'es2025',
   minify: true,
   lineLimit: 120,
   banner: { js: '// Generated from clients/typescript/wallet. Run `node scripts/wallet.js` in clients/typescript to update it.' },

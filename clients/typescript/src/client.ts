@@ -1,15 +1,15 @@
-import { WalrusAccountClient } from './account/account-client.js';
-import type { Content } from './blobs/content.js';
-import { openBlob } from './blobs/read.js';
-import { type StoreOptions, storeBlob, type WalrusBlob } from './blobs/store.js';
-import { WalrusCollectionClient } from './collections/collection-client.js';
-import type { Bytes } from './encoding/bytes.js';
-import { requireBlobId } from './encoding/ids.js';
-import { findLifetime, type Lifetime } from './lifetime.js';
-import { Network } from './network.js';
-import type { CallOptions, ReadOptions, TrustOptions, WalrusClientOptions } from './options.js';
-import { WalrusSiteClient } from './sites/site-client.js';
-import { collect, openStream, rangeOf } from './streams.js';
+import { WalrusAccountClient } from './account/account-client.ts';
+import type { Content } from './blobs/content.ts';
+import { openBlob } from './blobs/read.ts';
+import { type StoreOptions, storeBlob, type WalrusBlob } from './blobs/store.ts';
+import { WalrusCollectionClient } from './collections/collection-client.ts';
+import type { Bytes } from './encoding/bytes.ts';
+import { requireBlobId } from './encoding/ids.ts';
+import { findLifetime, type Lifetime } from './lifetime.ts';
+import { Network } from './network.ts';
+import type { CallOptions, ReadOptions, TrustOptions, WalrusClientOptions } from './options.ts';
+import { WalrusSiteClient } from './sites/site-client.ts';
+import { collect, openStream, rangeOf } from './streams.ts';
 
 /** Stores and reads through a gateway, and checks what it sends. One client serves a whole program. */
 export class WalrusClient {

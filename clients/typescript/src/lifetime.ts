@@ -1,6 +1,6 @@
-import { least } from './arrays.js';
-import { getHoldings } from './ledger/queries.js';
-import type { Network } from './network.js';
+import { least } from './arrays.ts';
+import { getHoldings } from './ledger/queries.ts';
+import type { Network } from './network.ts';
 
 /** How long the network keeps a blob. A collection lasts as long as its shortest blob. */
 export interface Lifetime {

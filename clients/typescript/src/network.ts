@@ -1,14 +1,14 @@
-import { computeBlobId } from './blobs/blob-id.js';
-import type { CompactBlob } from './blobs/compact.js';
-import { ANY_BLOB } from './encoding/ids.js';
-import { requireInteger, WalrusError } from './errors.js';
-import { Gateway } from './gateway/gateway.js';
-import { Calendar } from './ledger/calendar.js';
-import { getInfo } from './ledger/queries.js';
-import { Sender } from './ledger/sender.js';
-import type { TrustOptions, WalrusClientOptions } from './options.js';
-import type { LightClient } from './proofs/light-client.js';
-import type { Availability } from './proofs/verify.js';
+import { computeBlobId } from './blobs/blob-id.ts';
+import type { CompactBlob } from './blobs/compact.ts';
+import { ANY_BLOB } from './encoding/ids.ts';
+import { requireInteger, WalrusError } from './errors.ts';
+import { Gateway } from './gateway/gateway.ts';
+import { Calendar } from './ledger/calendar.ts';
+import { getInfo } from './ledger/queries.ts';
+import { Sender } from './ledger/sender.ts';
+import type { TrustOptions, WalrusClientOptions } from './options.ts';
+import type { LightClient } from './proofs/light-client.ts';
+import type { Availability } from './proofs/verify.ts';
 
 export interface NetworkState {
   readonly networkId: string;
@@ -88,7 +88,7 @@ export class Network {
 
   /** Returns the blob with its verified metadata, or undefined if the gateway has no metadata with columns for it. */
   async findCompactBlob(blobId: string, signal: AbortSignal | undefined): Promise<CompactBlob | undefined> {
-    const { CompactBlob } = await import('./blobs/compact.js');
+    const { CompactBlob } = await import('./blobs/compact.ts');
     return CompactBlob.find(this.gateway, blobId, await this.getShards(signal), signal);
   }
 
@@ -111,7 +111,7 @@ export class Network {
   async #getLightClient(): Promise<LightClient | undefined> {
     const genesis = this.options.trustedGenesis;
     if (genesis !== undefined && !this.#light) {
-      const { LightClient } = await import('./proofs/light-client.js');
+      const { LightClient } = await import('./proofs/light-client.ts');
       this.#light ??= new LightClient(this.gateway, genesis, this.options);
     }
     return this.#light;

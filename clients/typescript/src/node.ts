@@ -1,5 +1,5 @@
 // What needs a file system.
 
-export { openJournal } from './node/journal.js';
-export { openFile } from './node/open-file.js';
-export { type ReadFolderOptions, readFolder } from './node/read-folder.js';
+export { openJournal } from './node/journal.ts';
+export { openFile } from './node/open-file.ts';
+export { type ReadFolderOptions, readFolder } from './node/read-folder.ts';

@@ -1,4 +1,4 @@
-import type { EncryptionKey } from './encryption/encryption-key.js';
+import type { EncryptionKey } from './encryption/encryption-key.ts';
 
 /** An Ed25519 key. `WalrusAccount` is one, and so is the `Ed25519Keypair` of the Sui SDK. */
 export interface Signer {

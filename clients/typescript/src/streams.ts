@@ -1,5 +1,5 @@
-import { type Bytes, concat } from './encoding/bytes.js';
-import { requireInteger, WalrusError } from './errors.js';
+import { type Bytes, concat } from './encoding/bytes.ts';
+import { requireInteger, WalrusError } from './errors.ts';
 
 export interface Range {
   readonly start: number;

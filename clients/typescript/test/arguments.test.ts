@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type BlobRef, type CollectionFiles, type Content, WalrusAccount, WalrusClient } from '../src/index.js';
-import { Calendar } from '../src/ledger/calendar.js';
-import { MemoryGateway } from './support/memory-gateway.js';
+import { type BlobRef, type CollectionFiles, type Content, WalrusAccount, WalrusClient } from '../src/index.ts';
+import { Calendar } from '../src/ledger/calendar.ts';
+import { MemoryGateway } from './support/memory-gateway.ts';
 
 const DAY = 86_400_000;
 const BLOB = 'A'.repeat(43);

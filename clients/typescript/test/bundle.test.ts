@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
-import { PACKAGE } from './support/repository.js';
+import { PACKAGE } from './support/repository.ts';
 
 const MAX_GZIPPED_BYTES = 30_000;
 

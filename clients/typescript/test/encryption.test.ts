@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inMemory } from '../src/blobs/content.js';
-import { type Bytes, fromHex } from '../src/encoding/bytes.js';
-import { CHUNK_SIZE, HEADER_SIZE, offsetOf, SEALED_SIZE } from '../src/encryption/format.js';
-import { EncryptionKey } from '../src/index.js';
-import { assertBytes, failure, flipped, sha256 } from './support/checks.js';
-import { MemoryGateway } from './support/memory-gateway.js';
-import { readVectors } from './support/repository.js';
+import { inMemory } from '../src/blobs/content.ts';
+import { type Bytes, fromHex } from '../src/encoding/bytes.ts';
+import { CHUNK_SIZE, HEADER_SIZE, offsetOf, SEALED_SIZE } from '../src/encryption/format.ts';
+import { EncryptionKey } from '../src/index.ts';
+import { assertBytes, failure, flipped, sha256 } from './support/checks.ts';
+import { MemoryGateway } from './support/memory-gateway.ts';
+import { readVectors } from './support/repository.ts';
 
 const vectors = readVectors<{ key: string; idempotencyKey: string; cases: { length: number; sha256: string }[] }>('encryption.json');
 const encryption = new EncryptionKey(fromHex(vectors.key));

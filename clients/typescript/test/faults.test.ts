@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { toBlobId } from '../src/encoding/ids.js';
-import { WalrusClient, type WalrusClientOptions } from '../src/index.js';
-import { failure, textOf, toArray } from './support/checks.js';
-import { listen, serve } from './support/http.js';
-import { infoOf } from './support/memory-gateway.js';
+import { toBlobId } from '../src/encoding/ids.ts';
+import { WalrusClient, type WalrusClientOptions } from '../src/index.ts';
+import { failure, textOf, toArray } from './support/checks.ts';
+import { listen, serve } from './support/http.ts';
+import { infoOf } from './support/memory-gateway.ts';
 
 const BLOB = toBlobId(new Uint8Array(32));
 const stored = { alreadyCertified: { blobId: BLOB, endEpoch: 9 } };

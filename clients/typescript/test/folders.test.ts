@@ -4,12 +4,12 @@ import { generateKeyPairSync } from 'node:crypto';
 import { appendFile, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { WalrusAccount } from '../src/index.js';
-import { ignoreRules } from '../src/node/ignore-rules.js';
-import { openFile, openJournal, type ReadFolderOptions, readFolder } from '../src/node.js';
-import { textOf } from './support/checks.js';
-import { MemoryGateway } from './support/memory-gateway.js';
-import { temporaryFolder } from './support/repository.js';
+import { WalrusAccount } from '../src/index.ts';
+import { ignoreRules } from '../src/node/ignore-rules.ts';
+import { openFile, openJournal, type ReadFolderOptions, readFolder } from '../src/node.ts';
+import { textOf } from './support/checks.ts';
+import { MemoryGateway } from './support/memory-gateway.ts';
+import { temporaryFolder } from './support/repository.ts';
 
 async function pathsOf(folder: string, options: ReadFolderOptions = {}): Promise<string[]> {
   return (await readFolder(folder, options)).map((file) => file.path).sort();

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { itemAt, sum } from '../src/arrays.js';
-import { type CollectionFiles, hashFiles, inputsOf } from '../src/collections/files.js';
-import { chunkSizeOf, layOut, splitIntoPages } from '../src/collections/layout.js';
-import type { Pack } from '../src/collections/packs.js';
-import { type ManifestFile, parsePage } from '../src/collections/page.js';
-import type { EarlierVersion } from '../src/collections/reuse.js';
-import { parseRoot } from '../src/collections/root.js';
-import { fromHex } from '../src/encoding/bytes.js';
-import { toBlobId } from '../src/encoding/ids.js';
-import { sha256, textOf } from './support/checks.js';
-import { Random } from './support/random.js';
+import { itemAt, sum } from '../src/arrays.ts';
+import { type CollectionFiles, hashFiles, inputsOf } from '../src/collections/files.ts';
+import { chunkSizeOf, layOut, splitIntoPages } from '../src/collections/layout.ts';
+import type { Pack } from '../src/collections/packs.ts';
+import { type ManifestFile, parsePage } from '../src/collections/page.ts';
+import type { EarlierVersion } from '../src/collections/reuse.ts';
+import { parseRoot } from '../src/collections/root.ts';
+import { fromHex } from '../src/encoding/bytes.ts';
+import { toBlobId } from '../src/encoding/ids.ts';
+import { sha256, textOf } from './support/checks.ts';
+import { Random } from './support/random.ts';
 
 const KIB = 1 << 10;
 const MIB = 1 << 20;

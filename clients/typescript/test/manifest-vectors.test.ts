@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseRoot, writeRoot } from '../src/collections/root.js';
-import { fromHex, toHex } from '../src/encoding/bytes.js';
-import { parsing } from '../src/errors.js';
-import { toArray } from './support/checks.js';
-import { MemoryGateway } from './support/memory-gateway.js';
-import { readVectors } from './support/repository.js';
+import { parseRoot, writeRoot } from '../src/collections/root.ts';
+import { fromHex, toHex } from '../src/encoding/bytes.ts';
+import { parsing } from '../src/errors.ts';
+import { toArray } from './support/checks.ts';
+import { MemoryGateway } from './support/memory-gateway.ts';
+import { readVectors } from './support/repository.ts';
 
 interface Vector {
   name: string;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { itemAt } from '../src/arrays.js';
-import { type ManifestFile, parsePage, writePage } from '../src/collections/page.js';
-import { comparePaths } from '../src/collections/paths.js';
-import { parseRoot, type Root, writeRoot } from '../src/collections/root.js';
-import { concat, toHex, utf8 } from '../src/encoding/bytes.js';
-import { toBlobId } from '../src/encoding/ids.js';
-import { FormatError } from '../src/errors.js';
-import { sha256 } from './support/checks.js';
-import { Random, SEED } from './support/random.js';
+import { itemAt } from '../src/arrays.ts';
+import { type ManifestFile, parsePage, writePage } from '../src/collections/page.ts';
+import { comparePaths } from '../src/collections/paths.ts';
+import { parseRoot, type Root, writeRoot } from '../src/collections/root.ts';
+import { concat, toHex, utf8 } from '../src/encoding/bytes.ts';
+import { toBlobId } from '../src/encoding/ids.ts';
+import { FormatError } from '../src/errors.ts';
+import { sha256 } from './support/checks.ts';
+import { Random, SEED } from './support/random.ts';
 
 const MIB = 1 << 20;
 // As text, the second id comes before the first.

@@ -1,14 +1,14 @@
 import { after, before, describe } from 'node:test';
-import { blobTests } from './network/blobs.js';
-import { collectionTests } from './network/collections.js';
-import { compactTests } from './network/compact.js';
-import { encryptionTests } from './network/encryption.js';
-import { genesisTests } from './network/genesis.js';
-import { keepingTests } from './network/keeping.js';
-import { publishingTests } from './network/publishing.js';
-import { siteLifetimeTests, siteTests } from './network/sites.js';
-import { stakingTests } from './network/staking.js';
-import { TestServer } from './support/server.js';
+import { blobTests } from './network/blobs.ts';
+import { collectionTests } from './network/collections.ts';
+import { compactTests } from './network/compact.ts';
+import { encryptionTests } from './network/encryption.ts';
+import { genesisTests } from './network/genesis.ts';
+import { keepingTests } from './network/keeping.ts';
+import { publishingTests } from './network/publishing.ts';
+import { siteLifetimeTests, siteTests } from './network/sites.ts';
+import { stakingTests } from './network/staking.ts';
+import { TestServer } from './support/server.ts';
 
 // A server takes seconds to start, so these tests share one. They run in turn, because some move its clock.
 describe('a real network', () => {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { concat, fromBase64, toHex, utf8 } from '../src/encoding/bytes.js';
-import { ledgerHash } from '../src/encoding/hashes.js';
-import { toBlobId } from '../src/encoding/ids.js';
-import { requireEvidence } from '../src/proofs/evidence.js';
-import { parseGenesis, verifyProof } from '../src/proofs.js';
-import { flipped } from './support/checks.js';
-import { Random } from './support/random.js';
-import { readText } from './support/repository.js';
+import { concat, fromBase64, toHex, utf8 } from '../src/encoding/bytes.ts';
+import { ledgerHash } from '../src/encoding/hashes.ts';
+import { toBlobId } from '../src/encoding/ids.ts';
+import { requireEvidence } from '../src/proofs/evidence.ts';
+import { parseGenesis, verifyProof } from '../src/proofs.ts';
+import { flipped } from './support/checks.ts';
+import { Random } from './support/random.ts';
+import { readText } from './support/repository.ts';
 
 type Example = { networkId: string; blobId: string; height: number; epoch: number; certifiedUntil: number; genesis: string; proof: string };
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { itemAt } from '../src/arrays.js';
-import { parsePage, writePage } from '../src/collections/page.js';
-import { writeRoot } from '../src/collections/root.js';
-import { concat, utf8 } from '../src/encoding/bytes.js';
-import { assertBytes, failure, flipped, sha256, textOf, toArray } from './support/checks.js';
-import { MemoryGateway } from './support/memory-gateway.js';
-import { Random } from './support/random.js';
+import { itemAt } from '../src/arrays.ts';
+import { parsePage, writePage } from '../src/collections/page.ts';
+import { writeRoot } from '../src/collections/root.ts';
+import { concat, utf8 } from '../src/encoding/bytes.ts';
+import { assertBytes, failure, flipped, sha256, textOf, toArray } from './support/checks.ts';
+import { MemoryGateway } from './support/memory-gateway.ts';
+import { Random } from './support/random.ts';
 
 const random = new Random('reading');
 const long = random.bytes(2500);

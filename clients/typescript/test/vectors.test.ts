@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FILE_TYPES } from '../src/blobs/file-types.js';
-import { encodedLength, maxBlobSize, storageUnits } from '../src/blobs/geometry.js';
-import { fromHex, toHex } from '../src/encoding/bytes.js';
-import { compareBlobIds, fromBlobId, isBlobId, toBlobId } from '../src/encoding/ids.js';
-import { FormatError } from '../src/errors.js';
-import { deriveBlobId } from '../src/ledger/ids.js';
-import { apportion, shardCap } from '../src/proofs/apportion.js';
-import { requireQuorum, requireSignature } from '../src/proofs/committee.js';
-import { readText, readVectors } from './support/repository.js';
-import { type BlobCase, casesOf, checkBlobId, isSmall } from './support/vectors.js';
+import { FILE_TYPES } from '../src/blobs/file-types.ts';
+import { encodedLength, maxBlobSize, storageUnits } from '../src/blobs/geometry.ts';
+import { fromHex, toHex } from '../src/encoding/bytes.ts';
+import { compareBlobIds, fromBlobId, isBlobId, toBlobId } from '../src/encoding/ids.ts';
+import { FormatError } from '../src/errors.ts';
+import { deriveBlobId } from '../src/ledger/ids.ts';
+import { apportion, shardCap } from '../src/proofs/apportion.ts';
+import { requireQuorum, requireSignature } from '../src/proofs/committee.ts';
+import { readText, readVectors } from './support/repository.ts';
+import { type BlobCase, casesOf, checkBlobId, isSmall } from './support/vectors.ts';
 
 test('blob ids follow from their content', async () => {
   for (const item of casesOf('blobs.json', isSmall)) await checkBlobId(item);

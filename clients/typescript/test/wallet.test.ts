@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatWal, parseWal, toWalNumber } from '../wallet/amounts.js';
-import { quoteForShell, visible } from '../wallet/words.js';
+import { formatWal, parseWal, toWalNumber } from '../wallet/amounts.ts';
+import { quoteForShell, visible } from '../wallet/words.ts';
 
 test('the wallet reads an amount to the FROST, and nothing else', () => {
   assert.deepEqual(['100', ' 1.5 ', '4999999999.999999999'].map(parseWal), [100_000_000_000n, 1_500_000_000n, 4_999_999_999_999_999_999n]);

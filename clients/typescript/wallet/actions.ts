@@ -1,13 +1,13 @@
 // The six things that a holder can do. Each builds its transaction and its description from the same values.
 
-import { requireObjectId } from '../src/encoding/ids.js';
-import type { Gateway } from '../src/gateway/gateway.js';
-import { FROST_PER_WAL, getNodes, getProposals, getStakes, mayVoteOn } from '../src/ledger/holders.js';
-import { getBlobObject } from '../src/ledger/queries.js';
-import { MAX_COMMANDS, Transaction } from '../src/ledger/transaction.js';
-import { formatWal, parseWal, toWalNumber } from './amounts.js';
-import { type Effects, findField } from './effects.js';
-import { CLOSED_PROPOSAL, Refusal, SMALL_STAKE, shorten, visible } from './words.js';
+import { requireObjectId } from '../src/encoding/ids.ts';
+import type { Gateway } from '../src/gateway/gateway.ts';
+import { FROST_PER_WAL, getNodes, getProposals, getStakes, mayVoteOn } from '../src/ledger/holders.ts';
+import { getBlobObject } from '../src/ledger/queries.ts';
+import { MAX_COMMANDS, Transaction } from '../src/ledger/transaction.ts';
+import { formatWal, parseWal, toWalNumber } from './amounts.ts';
+import { type Effects, findField } from './effects.ts';
+import { CLOSED_PROPOSAL, Refusal, SMALL_STAKE, shorten, visible } from './words.ts';
 
 export interface Action {
   readonly title: string;

@@ -1,4 +1,4 @@
-import { FROST_PER_WAL } from '../src/ledger/holders.js';
+import { FROST_PER_WAL } from '../src/ledger/holders.ts';
 
 /** Smaller amounts are shown in FROST, as the command shows them. */
 const SMALLEST_WAL = 10_000_000n;

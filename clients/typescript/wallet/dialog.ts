@@ -1,6 +1,6 @@
-import { create, createButton } from './elements.js';
-import type { Outcome } from './outbox.js';
-import type { Quote } from './quote.js';
+import { create, createButton } from './elements.ts';
+import type { Outcome } from './outbox.ts';
+import type { Quote } from './quote.ts';
 
 /** Shows one action from its quote to its outcome. It lies outside Blazor's part of the page. */
 export class ActionDialog {

@@ -1,6 +1,6 @@
-import type { Bytes } from '../src/encoding/bytes.js';
-import * as json from '../src/encoding/json.js';
-import type { Gateway } from '../src/gateway/gateway.js';
+import type { Bytes } from '../src/encoding/bytes.ts';
+import * as json from '../src/encoding/json.ts';
+import type { Gateway } from '../src/gateway/gateway.ts';
 
 const fields = json.record({
   activation: json.optional(json.count),

@@ -1,8 +1,8 @@
 // The dashboard's wallet. `node scripts/wallet.js` bundles it into src/Walrus.Dashboard/Assets/wallet.js.
 
-import { Gateway } from '../src/gateway/gateway.js';
-import { KeyPanel } from './panel.js';
-import { type Page, Wallet } from './wallet.js';
+import { Gateway } from '../src/gateway/gateway.ts';
+import { KeyPanel } from './panel.ts';
+import { type Page, Wallet } from './wallet.ts';
 
 const TIMEOUT = 30_000;
 

@@ -1,8 +1,8 @@
-import { WalrusAccount } from '../src/account/account.js';
-import type { Gateway } from '../src/gateway/gateway.js';
-import { getNodes } from '../src/ledger/holders.js';
-import { create } from './elements.js';
-import { Refusal, visible } from './words.js';
+import { WalrusAccount } from '../src/account/account.ts';
+import type { Gateway } from '../src/gateway/gateway.ts';
+import { getNodes } from '../src/ledger/holders.ts';
+import { create } from './elements.ts';
+import { Refusal, visible } from './words.ts';
 
 const MAX_BYTES = 1024;
 const WRONG_FILE = "This is not a wallet's key file. Choose a file that this page or the command walrus generate-wallet has saved.";

@@ -1,13 +1,13 @@
 // A signed transaction is saved before it is sent, and stays saved until the ledger has answered. Only those same bytes are ever sent
 // again, and the ledger applies them once. They are public, and contain no key.
 
-import { type Bytes, fromBase64, toBase64, toHex } from '../src/encoding/bytes.js';
-import * as json from '../src/encoding/json.js';
-import type { Gateway } from '../src/gateway/gateway.js';
-import type { Action } from './actions.js';
-import { formatWal } from './amounts.js';
-import { type Effects, post } from './effects.js';
-import { explainReason, findLedgerReason } from './words.js';
+import { type Bytes, fromBase64, toBase64, toHex } from '../src/encoding/bytes.ts';
+import * as json from '../src/encoding/json.ts';
+import type { Gateway } from '../src/gateway/gateway.ts';
+import type { Action } from './actions.ts';
+import { formatWal } from './amounts.ts';
+import { type Effects, post } from './effects.ts';
+import { explainReason, findLedgerReason } from './words.ts';
 
 const PREFIX = 'walrus-wallet-unanswered:';
 const FIRST_PAUSE = 500;

@@ -1,4 +1,4 @@
-import { create, createButton } from './elements.js';
+import { create, createButton } from './elements.ts';
 
 /** The part of the page that handles key files. Blazor leaves its content alone, and binds none of it. */
 export class KeyPanel {

@@ -1,10 +1,10 @@
-import type { Gateway } from '../src/gateway/gateway.js';
-import { findAccount, getInfo } from '../src/ledger/queries.js';
-import type { TransactionHeader } from '../src/ledger/transaction.js';
-import type { Action } from './actions.js';
-import { formatWal } from './amounts.js';
-import { post } from './effects.js';
-import { explainReason, NO_WAL, Refusal } from './words.js';
+import type { Gateway } from '../src/gateway/gateway.ts';
+import { findAccount, getInfo } from '../src/ledger/queries.ts';
+import type { TransactionHeader } from '../src/ledger/transaction.ts';
+import type { Action } from './actions.ts';
+import { formatWal } from './amounts.ts';
+import { post } from './effects.ts';
+import { explainReason, NO_WAL, Refusal } from './words.ts';
 
 /** What an action would do and cost. Its header fixes the nonce, so one quote can never be applied twice. */
 export interface Quote {

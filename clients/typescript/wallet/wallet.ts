@@ -1,12 +1,12 @@
-import type { WalrusAccount } from '../src/account/account.js';
-import type { Gateway } from '../src/gateway/gateway.js';
-import { buildAction } from './actions.js';
-import { ActionDialog } from './dialog.js';
-import { openKey, saveNewKey } from './key-files.js';
-import { flush, type Outcome, send } from './outbox.js';
-import type { KeyPanel } from './panel.js';
-import { getQuote } from './quote.js';
-import { explain, quoteForShell } from './words.js';
+import type { WalrusAccount } from '../src/account/account.ts';
+import type { Gateway } from '../src/gateway/gateway.ts';
+import { buildAction } from './actions.ts';
+import { ActionDialog } from './dialog.ts';
+import { openKey, saveNewKey } from './key-files.ts';
+import { flush, type Outcome, send } from './outbox.ts';
+import type { KeyPanel } from './panel.ts';
+import { getQuote } from './quote.ts';
+import { explain, quoteForShell } from './words.ts';
 
 const UNANSWERED = 'The gateway has not answered yet. This page keeps sending the same transaction, which cannot be applied twice.';
 

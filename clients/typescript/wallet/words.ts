@@ -1,4 +1,4 @@
-import { WalrusError } from '../src/errors.js';
+import { WalrusError } from '../src/errors.ts';
 
 /** Something that the holder asked for cannot be done. The message is a sentence for them. */
 export class Refusal extends Error {}

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 import { type Hex, toHex } from 'viem';
-import { BALANCE, type Chain, GAS_LIMIT, SENDER } from './chain.js';
+import { BALANCE, type Chain, GAS_LIMIT, SENDER } from './chain.ts';
 
 interface Receipt {
   status: Hex;

@@ -1,19 +1,22 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { type Abi, decodeErrorResult, decodeFunctionResult, encodeDeployData, encodeFunctionData, type Hex } from 'viem';
-import type { Chain } from './chain.js';
+import type { Chain } from './chain.ts';
 
 /** A contract on a chain. A call answers with its result, or with the name of its error. */
 export class Contract {
-  private constructor(
-    private readonly chain: Chain,
-    private readonly abi: Abi,
-    readonly address: Hex,
-  ) {}
+  readonly address: Hex;
+  readonly #chain: Chain;
+  readonly #abi: Abi;
+
+  private constructor(chain: Chain, abi: Abi, address: Hex) {
+    this.address = address;
+    this.#chain = chain;
+    this.#abi = abi;
+  }
 
   /** The file is one of `compiled`, or one that forge has written. */
   static async deploy(chain: Chain, file: string, args: unknown[], time: number): Promise<Contract> {
-    // This file runs from obj/recorded.
     const text = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
     const { abi, bytecode } = JSON.parse(text) as { abi: Abi; bytecode: Hex | { object: Hex } };
     const data = encodeDeployData({ abi, bytecode: typeof bytecode === 'string' ? bytecode : bytecode.object, args });
@@ -23,9 +26,9 @@ export class Contract {
   }
 
   async call(functionName: string, args: unknown[], time: number, value = 0n): Promise<{ result?: unknown; error?: string; gas: bigint }> {
-    const { abi } = this;
+    const abi = this.#abi;
     const data = encodeFunctionData({ abi, functionName, args });
-    const { succeeded, output, gas } = await this.chain.send({ to: this.address, data, value }, time);
+    const { succeeded, output, gas } = await this.#chain.send({ to: this.address, data, value }, time);
     if (succeeded) return { result: decodeFunctionResult({ abi, functionName, data: output }), gas };
     return { error: decodeErrorResult({ abi, data: output }).errorName, gas };
   }

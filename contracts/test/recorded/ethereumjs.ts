@@ -2,7 +2,7 @@ import { Common, Hardfork, Mainnet } from '@ethereumjs/common';
 import { createEVM, getActivePrecompiles } from '@ethereumjs/evm';
 import { Account, createAddressFromString, createZeroAddress } from '@ethereumjs/util';
 import { bytesToHex, hexToBytes } from 'viem';
-import { BALANCE, type Chain, GAS_LIMIT, SENDER } from './chain.js';
+import { BALANCE, type Chain, GAS_LIMIT, SENDER } from './chain.ts';
 
 const BASE_GAS = 21_000n;
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, type TestContext, test } from 'node:test';
 import { keccak256, size, slice, zeroAddress } from 'viem';
-import { startAnvil } from './anvil.js';
-import { type Chain, SENDER } from './chain.js';
-import { Contract } from './contract.js';
-import { startEthereumJs } from './ethereumjs.js';
-import { type Network, type Proof, type Read, readNetworks } from './vectors.js';
+import { startAnvil } from './anvil.ts';
+import { type Chain, SENDER } from './chain.ts';
+import { Contract } from './contract.ts';
+import { startEthereumJs } from './ethereumjs.ts';
+import { type Network, type Proof, type Read, readNetworks } from './vectors.ts';
 
 const TRUSTING_PERIOD = 30 * 86_400;
 const MAX_PROOF_AGE = 3600;

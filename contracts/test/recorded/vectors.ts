@@ -38,7 +38,6 @@ export interface Read {
 }
 
 export function readNetworks(): Network[] {
-  // This file runs from obj/recorded.
   const file = process.env.WALRUS_EVM_VECTORS ?? new URL('../../../tests/vectors/evm.json', import.meta.url);
   return (JSON.parse(readFileSync(file, 'utf8')) as { networks: Network[] }).networks;
 }

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const common = { absWorkingDir: root, bundle: true, format: 'esm', target: 'es2022', logLevel: 'warning' };
+const common = { absWorkingDir: root, bundle: true, format: 'esm', target: 'es2025', logLevel: 'warning' };
 
 await build({ ...common, entryPoints: ['web/src/main.ts', 'web/src/encoder.ts'], outdir: 'bin/public', minify: true, sourcemap: true });
 await build({ ...common, entryPoints: ['server/server.ts'], outdir: 'bin', platform: 'node', packages: 'external' });

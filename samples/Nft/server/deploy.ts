@@ -1,7 +1,7 @@
 import { type Address, createWalletClient, getContractAddress, http, publicActions } from 'viem';
 import { foundry } from 'viem/chains';
-import { keepsakesAbi, keepsakesCode } from '../web/src/artifacts.js';
-import { Gateway } from '../web/src/gateway.js';
+import { keepsakesAbi, keepsakesCode } from '../web/src/artifacts.ts';
+import { Gateway } from '../web/src/gateway.ts';
 
 /** The account of anvil that owns the collection. The page uses the first one. */
 const OWNER = 7;

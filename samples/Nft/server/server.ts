@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { extname } from 'node:path';
 import { getAddress } from 'viem';
-import type { Settings } from '../web/src/settings.js';
-import { deploy } from './deploy.js';
+import type { Settings } from '../web/src/settings.ts';
+import { deploy } from './deploy.ts';
 
 const TYPES: Record<string, string> = {
   '.css': 'text/css',

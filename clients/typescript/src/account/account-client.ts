@@ -1,16 +1,16 @@
-import { requireObjectId } from '../encoding/ids.js';
-import type { WalrusProposal, WalrusStake } from '../ledger/holders.js';
-import type { Sender } from '../ledger/sender.js';
-import { Transaction } from '../ledger/transaction.js';
-import type { Network } from '../network.js';
-import type { BlobRef, CallOptions } from '../options.js';
-import { deleteBlob } from './delete.js';
-import { type Expiry, type ExtendOptions, extendBlob } from './extend.js';
-import { type Keeping, type KeepOptions, keep, planKeeping } from './keep.js';
-import { requireRef } from './own-copy.js';
+import { requireObjectId } from '../encoding/ids.ts';
+import type { WalrusProposal, WalrusStake } from '../ledger/holders.ts';
+import type { Sender } from '../ledger/sender.ts';
+import { Transaction } from '../ledger/transaction.ts';
+import type { Network } from '../network.ts';
+import type { BlobRef, CallOptions } from '../options.ts';
+import { deleteBlob } from './delete.ts';
+import { type Expiry, type ExtendOptions, extendBlob } from './extend.ts';
+import { type Keeping, type KeepOptions, keep, planKeeping } from './keep.ts';
+import { requireRef } from './own-copy.ts';
 
 // Most programs never stake, so they do not load this.
-const loadStaking = () => import('./staking.js');
+const loadStaking = () => import('./staking.ts');
 
 /** The balance, blobs and stakes of an account. Balances, prices and earnings come from the gateway and are not verified. */
 export class WalrusAccountClient {

@@ -1,8 +1,8 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { concat, randomBytes, toBase64 } from '../encoding/bytes.js';
-import { addressOf, ED25519 } from '../ledger/ids.js';
-import type { Signer } from '../options.js';
-import { parseSeed } from './key-file.js';
+import { concat, randomBytes, toBase64 } from '../encoding/bytes.ts';
+import { addressOf, ED25519 } from '../ledger/ids.ts';
+import type { Signer } from '../options.ts';
+import { parseSeed } from './key-file.ts';
 
 const SEED_LENGTH = 32;
 

@@ -1,10 +1,10 @@
-import { isOfCollection } from '../collections/copies.js';
-import { afterPayment, WalrusError } from '../errors.js';
-import { getHoldings, listOwned } from '../ledger/queries.js';
-import type { Network } from '../network.js';
-import type { BlobRef } from '../options.js';
-import { readPointer } from '../sites/site.js';
-import { getOwnCopy } from './own-copy.js';
+import { isOfCollection } from '../collections/copies.ts';
+import { afterPayment, WalrusError } from '../errors.ts';
+import { getHoldings, listOwned } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
+import type { BlobRef } from '../options.ts';
+import { readPointer } from '../sites/site.ts';
+import { getOwnCopy } from './own-copy.ts';
 
 interface Copy {
   readonly blobId: string;
@@ -21,7 +21,7 @@ export async function deleteBlob(network: Network, blob: BlobRef, signal: AbortS
 export async function deleteCollection(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<void> {
   const { address } = network.requireSender();
   const others = await listOthers(network, address, collectionId, signal);
-  const { CollectionDeletion } = await import('../collections/deletion.js');
+  const { CollectionDeletion } = await import('../collections/deletion.ts');
   const deletion = new CollectionDeletion(network, collectionId, signal);
   const unshared = await deletion.plan(others);
   if ((await findDeletable(network, [collectionId], signal)).length === 0) {

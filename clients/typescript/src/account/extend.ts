@@ -1,13 +1,13 @@
-import { itemAt, least } from '../arrays.js';
-import { assuredEnd, findOwnCopy, meetTerm } from '../collections/copies.js';
-import { getBlobsOf } from '../collections/reader.js';
-import { afterPayment, WalrusError } from '../errors.js';
-import type { Calendar } from '../ledger/calendar.js';
-import { getHoldings } from '../ledger/queries.js';
-import { Transaction } from '../ledger/transaction.js';
-import type { Network } from '../network.js';
-import type { BlobRef, CallOptions, LifetimeOptions } from '../options.js';
-import { getOwnCopy } from './own-copy.js';
+import { itemAt, least } from '../arrays.ts';
+import { assuredEnd, findOwnCopy, meetTerm } from '../collections/copies.ts';
+import { getBlobsOf } from '../collections/reader.ts';
+import { afterPayment, WalrusError } from '../errors.ts';
+import type { Calendar } from '../ledger/calendar.ts';
+import { getHoldings } from '../ledger/queries.ts';
+import { Transaction } from '../ledger/transaction.ts';
+import type { Network } from '../network.ts';
+import type { BlobRef, CallOptions, LifetimeOptions } from '../options.ts';
+import { getOwnCopy } from './own-copy.ts';
 
 export interface ExtendOptions extends CallOptions, LifetimeOptions {}
 

@@ -1,12 +1,12 @@
-import { mapConcurrently } from '../arrays.js';
-import { storageUnits } from '../blobs/geometry.js';
-import { lastToEnd } from '../collections/copies.js';
-import { afterPayment, WalrusError } from '../errors.js';
-import type { Calendar } from '../ledger/calendar.js';
-import { getBlobObject, getHoldings, getInfo, type Holding } from '../ledger/queries.js';
-import type { Transaction } from '../ledger/transaction.js';
-import type { Network } from '../network.js';
-import type { BlobRef, CallOptions } from '../options.js';
+import { mapConcurrently } from '../arrays.ts';
+import { storageUnits } from '../blobs/geometry.ts';
+import { lastToEnd } from '../collections/copies.ts';
+import { afterPayment, WalrusError } from '../errors.ts';
+import type { Calendar } from '../ledger/calendar.ts';
+import { getBlobObject, getHoldings, getInfo, type Holding } from '../ledger/queries.ts';
+import type { Transaction } from '../ledger/transaction.ts';
+import type { Network } from '../network.ts';
+import type { BlobRef, CallOptions } from '../options.ts';
 
 const KEEP_ATTRIBUTE = 'walrus-keep';
 const COMMANDS_PER_BLOB = 4;

@@ -1,5 +1,5 @@
-import { fromBase64 } from '../encoding/bytes.js';
-import { ED25519 } from '../ledger/ids.js';
+import { fromBase64 } from '../encoding/bytes.ts';
+import { ED25519 } from '../ledger/ids.ts';
 
 const SUI_PREFIX = 'suiprivkey';
 const BECH32_LETTERS = 'qpzry9x8gf2tvdw0s3jn54khce6mua7l';

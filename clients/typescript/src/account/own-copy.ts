@@ -1,10 +1,10 @@
-import { itemAt } from '../arrays.js';
-import { lastToEnd } from '../collections/copies.js';
-import { requireBlobId, requireObjectId } from '../encoding/ids.js';
-import { WalrusError } from '../errors.js';
-import { getBlobObject, getHoldings, type OwnedCopy } from '../ledger/queries.js';
-import type { Network } from '../network.js';
-import type { BlobRef } from '../options.js';
+import { itemAt } from '../arrays.ts';
+import { lastToEnd } from '../collections/copies.ts';
+import { requireBlobId, requireObjectId } from '../encoding/ids.ts';
+import { WalrusError } from '../errors.ts';
+import { getBlobObject, getHoldings, type OwnedCopy } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
+import type { BlobRef } from '../options.ts';
 
 export function requireRef(blob: BlobRef): BlobRef {
   if (typeof blob !== 'object') throw new TypeError('Expected the result of store(), or { blobId }.');

@@ -1,9 +1,9 @@
-import { requireObjectId } from '../encoding/ids.js';
-import { WalrusError } from '../errors.js';
-import { FROST_PER_WAL, getNodes, getProposals, getStakes, mayVoteOn, type WalrusProposal, type WalrusStake } from '../ledger/holders.js';
-import { deriveObjectId } from '../ledger/ids.js';
-import { Transaction } from '../ledger/transaction.js';
-import type { Network } from '../network.js';
+import { requireObjectId } from '../encoding/ids.ts';
+import { WalrusError } from '../errors.ts';
+import { FROST_PER_WAL, getNodes, getProposals, getStakes, mayVoteOn, type WalrusProposal, type WalrusStake } from '../ledger/holders.ts';
+import { deriveObjectId } from '../ledger/ids.ts';
+import { Transaction } from '../ledger/transaction.ts';
+import type { Network } from '../network.ts';
 
 type Signal = AbortSignal | undefined;
 

@@ -1,4 +1,4 @@
-import { toBlobId } from '../encoding/ids.js';
+import { toBlobId } from '../encoding/ids.ts';
 
 type Wasm = typeof import('@mysten/walrus-wasm');
 

@@ -1,13 +1,13 @@
 // Verifies the content of a compact or balanced blob against the row hashes in its metadata, without erasure coding (specification:
 // compact 1.3 and 1.4).
 
-import { batches, itemAt } from '../arrays.js';
-import { BcsReader } from '../encoding/bcs-reader.js';
-import { toHex } from '../encoding/bytes.js';
-import { ledgerHash } from '../encoding/hashes.js';
-import { toBlobId } from '../encoding/ids.js';
-import { demand } from '../errors.js';
-import { compactGeometry, maxBlobSize } from './geometry.js';
+import { batches, itemAt } from '../arrays.ts';
+import { BcsReader } from '../encoding/bcs-reader.ts';
+import { toHex } from '../encoding/bytes.ts';
+import { ledgerHash } from '../encoding/hashes.ts';
+import { toBlobId } from '../encoding/ids.ts';
+import { demand } from '../errors.ts';
+import { compactGeometry, maxBlobSize } from './geometry.ts';
 
 const HASH_SIZE = 32;
 const COMPACT = 64;

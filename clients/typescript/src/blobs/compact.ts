@@ -1,9 +1,9 @@
-import type { Bytes } from '../encoding/bytes.js';
-import { parsing, WalrusError } from '../errors.js';
-import type { Gateway } from '../gateway/gateway.js';
-import type { Range } from '../streams.js';
-import { type CompactMetadata, matchesContent, matchesRow, maxMetadataSize, parseCompactMetadata } from './compact-metadata.js';
-import { download } from './download.js';
+import type { Bytes } from '../encoding/bytes.ts';
+import { parsing, WalrusError } from '../errors.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import type { Range } from '../streams.ts';
+import { type CompactMetadata, matchesContent, matchesRow, maxMetadataSize, parseCompactMetadata } from './compact-metadata.ts';
+import { download } from './download.ts';
 
 /** A compact or balanced blob whose metadata has been checked against its id. */
 export class CompactBlob {
@@ -74,7 +74,7 @@ async function* regroup(parts: AsyncIterable<Bytes>, size: number): AsyncGenerat
   let group = new Uint8Array(size);
   let filled = 0;
   for await (const part of parts) {
-    for (let offset = 0; offset < part.length; ) {
+    for (let offset = 0; offset < part.length;) {
       const piece = part.subarray(offset, offset + size - filled);
       group.set(piece, filled);
       filled += piece.length;

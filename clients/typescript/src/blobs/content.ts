@@ -1,5 +1,5 @@
-import { type Bytes, unshared, utf8 } from '../encoding/bytes.js';
-import { requireInteger } from '../errors.js';
+import { type Bytes, unshared, utf8 } from '../encoding/bytes.ts';
+import { requireInteger } from '../errors.ts';
 
 /** Content that is read in parts, perhaps more than once. */
 export interface ContentSource {

@@ -1,8 +1,8 @@
-import type { Bytes } from '../encoding/bytes.js';
-import { WalrusError } from '../errors.js';
-import type { Answer } from '../gateway/answer.js';
-import type { Gateway } from '../gateway/gateway.js';
-import type { Range } from '../streams.js';
+import type { Bytes } from '../encoding/bytes.ts';
+import { WalrusError } from '../errors.ts';
+import type { Answer } from '../gateway/answer.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import type { Range } from '../streams.ts';
 
 /** Streams a range of a blob as the gateway sends it, unchecked. After a failure it resumes where it stopped. */
 export async function* download(

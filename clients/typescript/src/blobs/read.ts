@@ -1,11 +1,11 @@
-import type { Bytes } from '../encoding/bytes.js';
-import { WalrusError } from '../errors.js';
-import type { Gateway } from '../gateway/gateway.js';
-import { findReportedEncoding } from '../ledger/queries.js';
-import type { Network } from '../network.js';
-import { collect, type StoredBlob, WHOLE } from '../streams.js';
-import { download } from './download.js';
-import { maxBlobSize } from './geometry.js';
+import type { Bytes } from '../encoding/bytes.ts';
+import { WalrusError } from '../errors.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import { findReportedEncoding } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
+import { collect, type StoredBlob, WHOLE } from '../streams.ts';
+import { download } from './download.ts';
+import { maxBlobSize } from './geometry.ts';
 
 /**
  * Opens a blob and, unless `isTrusted` is set, verifies it. A compact or balanced blob is verified row by row. A full blob can be

@@ -1,15 +1,15 @@
-import { randomBytes, toHex, utf8 } from '../encoding/bytes.js';
-import { sha256Of } from '../encoding/hashes.js';
-import { encryptedSize } from '../encryption/format.js';
-import { afterPayment, WalrusError } from '../errors.js';
-import { requireSupport } from '../ledger/queries.js';
-import type { Network } from '../network.js';
-import type { BlobEncoding, CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.js';
-import { type Content, inMemory, type Source, sourceOf } from './content.js';
-import { fileHeaders } from './file-headers.js';
-import { findType } from './file-types.js';
-import { maxBlobSize } from './geometry.js';
-import { PART_SIZE, type Receipt, Upload, type UploadOrder } from './upload.js';
+import { randomBytes, toHex, utf8 } from '../encoding/bytes.ts';
+import { sha256Of } from '../encoding/hashes.ts';
+import { encryptedSize } from '../encryption/format.ts';
+import { afterPayment, WalrusError } from '../errors.ts';
+import { requireSupport } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
+import type { BlobEncoding, CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.ts';
+import { type Content, inMemory, type Source, sourceOf } from './content.ts';
+import { fileHeaders } from './file-headers.ts';
+import { findType } from './file-types.ts';
+import { maxBlobSize } from './geometry.ts';
+import { PART_SIZE, type Receipt, Upload, type UploadOrder } from './upload.ts';
 
 export interface StoreOptions extends CallOptions, LifetimeOptions, TrustOptions {
   /** A public file name of up to 255 characters. For a file, the default is its own name; an empty string stores none. */

@@ -1,10 +1,10 @@
-import * as json from '../encoding/json.js';
-import { demand, hasCode, WalrusError } from '../errors.js';
-import type { Answer } from '../gateway/answer.js';
-import type { Gateway, GatewayRequest, Query } from '../gateway/gateway.js';
-import type { Retries } from '../gateway/retries.js';
-import type { CallOptions, WalrusClientOptions } from '../options.js';
-import type { Source } from './content.js';
+import * as json from '../encoding/json.ts';
+import { demand, hasCode, WalrusError } from '../errors.ts';
+import type { Answer } from '../gateway/answer.ts';
+import type { Gateway, GatewayRequest, Query } from '../gateway/gateway.ts';
+import type { Retries } from '../gateway/retries.ts';
+import type { CallOptions, WalrusClientOptions } from '../options.ts';
+import type { Source } from './content.ts';
 
 /** Longer content is sent as a resumable upload, in parts of this size. */
 export const PART_SIZE = 4 << 20;

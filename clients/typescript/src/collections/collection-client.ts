@@ -1,14 +1,14 @@
-import { deleteCollection } from '../account/delete.js';
-import { type Expiry, type ExtendOptions, extendCollection } from '../account/extend.js';
-import { type Keeping, type KeepOptions, keep, planKeeping } from '../account/keep.js';
-import { findLifetime, type Lifetime } from '../lifetime.js';
-import type { Network } from '../network.js';
-import type { BlobRef, CallOptions, TrustOptions } from '../options.js';
-import { WalrusCollection } from './collection.js';
-import { type CollectionFiles, inputsOf } from './files.js';
-import type { PublishedCollection } from './publish.js';
-import type { PublishOptions } from './publish-options.js';
-import { findBlobsOf, getBlobsOf, ManifestReader } from './reader.js';
+import { deleteCollection } from '../account/delete.ts';
+import { type Expiry, type ExtendOptions, extendCollection } from '../account/extend.ts';
+import { type Keeping, type KeepOptions, keep, planKeeping } from '../account/keep.ts';
+import { findLifetime, type Lifetime } from '../lifetime.ts';
+import type { Network } from '../network.ts';
+import type { BlobRef, CallOptions, TrustOptions } from '../options.ts';
+import { WalrusCollection } from './collection.ts';
+import { type CollectionFiles, inputsOf } from './files.ts';
+import type { PublishedCollection } from './publish.ts';
+import type { PublishOptions } from './publish-options.ts';
+import { findBlobsOf, getBlobsOf, ManifestReader } from './reader.ts';
 
 /** Publishes files under one id, and reads, extends, keeps and deletes them. The last three need an account. */
 export class WalrusCollectionClient {
@@ -24,7 +24,7 @@ export class WalrusCollectionClient {
     if (this.#network.options.encryption)
       throw new TypeError('Collections are not encrypted. Publish with a client that has no encryption.');
     const inputs = inputsOf(files);
-    const { publish } = await import('./publish.js');
+    const { publish } = await import('./publish.ts');
     return publish(this.#network, inputs, options);
   }
 

@@ -1,10 +1,10 @@
 import { sha256 } from '@noble/hashes/sha2.js';
-import { type Bytes, toHex } from '../encoding/bytes.js';
-import { demand, WalrusError } from '../errors.js';
-import type { CallOptions, ReadOptions } from '../options.js';
-import { collect, openStream, type Range, rangeOf } from '../streams.js';
-import type { CollectionEntry, ManifestFile } from './page.js';
-import type { ManifestReader } from './reader.js';
+import { type Bytes, toHex } from '../encoding/bytes.ts';
+import { demand, WalrusError } from '../errors.ts';
+import type { CallOptions, ReadOptions } from '../options.ts';
+import { collect, openStream, type Range, rangeOf } from '../streams.ts';
+import type { CollectionEntry, ManifestFile } from './page.ts';
+import type { ManifestReader } from './reader.ts';
 
 export interface ListOptions extends CallOptions {
   /** Lists only the paths that start with this, such as `img/`. */

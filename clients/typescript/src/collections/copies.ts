@@ -1,8 +1,8 @@
 // Which copies of its blobs a collection can rely on (collections 2).
 
-import { afterPayment, WalrusError } from '../errors.js';
-import { getHoldings, type Holding, type OwnedCopy } from '../ledger/queries.js';
-import type { Network } from '../network.js';
+import { afterPayment, WalrusError } from '../errors.ts';
+import { getHoldings, type Holding, type OwnedCopy } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
 
 export const ROOT_TYPE = 'application/vnd.walrus.collection';
 export const PART_TYPE = 'application/vnd.walrus.collection-part';

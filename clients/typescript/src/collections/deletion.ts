@@ -1,9 +1,9 @@
-import * as json from '../encoding/json.js';
-import { hasCode, LaterVersionError, WalrusError } from '../errors.js';
-import { getHoldings } from '../ledger/queries.js';
-import type { Network } from '../network.js';
-import type { ManifestFile } from './page.js';
-import { ManifestReader } from './reader.js';
+import * as json from '../encoding/json.ts';
+import { hasCode, LaterVersionError, WalrusError } from '../errors.ts';
+import { getHoldings } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
+import type { ManifestFile } from './page.ts';
+import { ManifestReader } from './reader.ts';
 
 const BLOCKED = 451;
 const MAX_NAMED = 10;

@@ -1,13 +1,13 @@
 // Steps 1 and 2 of the layout (collections 2): types and chunks.
 
 import { sha256 } from '@noble/hashes/sha2.js';
-import { mapConcurrently, sum } from '../arrays.js';
-import { type Content, changedError, type Source, sourceOf } from '../blobs/content.js';
-import { findType } from '../blobs/file-types.js';
-import { type Bytes, toHex } from '../encoding/bytes.js';
-import { sha256Of } from '../encoding/hashes.js';
-import type { CollectionEntry } from './page.js';
-import { comparePaths, findPathFault, isContentType } from './paths.js';
+import { mapConcurrently, sum } from '../arrays.ts';
+import { type Content, changedError, type Source, sourceOf } from '../blobs/content.ts';
+import { findType } from '../blobs/file-types.ts';
+import { type Bytes, toHex } from '../encoding/bytes.ts';
+import { sha256Of } from '../encoding/hashes.ts';
+import type { CollectionEntry } from './page.ts';
+import { comparePaths, findPathFault, isContentType } from './paths.ts';
 
 const FILES_AT_ONCE = 8;
 const BINARY = 'application/octet-stream';

@@ -1,14 +1,14 @@
 import { sha256 } from '@noble/hashes/sha2.js';
-import { itemAt, sum } from '../arrays.js';
-import { type Bytes, utf8 } from '../encoding/bytes.js';
-import { compareBlobIds } from '../encoding/ids.js';
-import { WalrusError } from '../errors.js';
-import type { HashedFile, Piece } from './files.js';
-import { type Chunk, type ListedBlob, MAX_CHUNK_SIZE } from './manifest.js';
-import { type Pack, packOf, pieceInMemory, splitIntoPacks } from './packs.js';
-import { type ManifestFile, writePage } from './page.js';
-import { type EarlierVersion, findReusable, findReusablePages } from './reuse.js';
-import { MAX_ROOT_SIZE, type Root, writeRoot } from './root.js';
+import { itemAt, sum } from '../arrays.ts';
+import { type Bytes, utf8 } from '../encoding/bytes.ts';
+import { compareBlobIds } from '../encoding/ids.ts';
+import { WalrusError } from '../errors.ts';
+import type { HashedFile, Piece } from './files.ts';
+import { type Chunk, type ListedBlob, MAX_CHUNK_SIZE } from './manifest.ts';
+import { type Pack, packOf, pieceInMemory, splitIntoPacks } from './packs.ts';
+import { type ManifestFile, writePage } from './page.ts';
+import { type EarlierVersion, findReusable, findReusablePages } from './reuse.ts';
+import { MAX_ROOT_SIZE, type Root, writeRoot } from './root.ts';
 
 export const MAX_PACK_SIZE = 16 << 20;
 const MAX_INLINE_SIZE = 256 << 10;

@@ -1,9 +1,9 @@
 // What a collection's root and its pages have in common (collections 1).
 
-import type { BcsReader } from '../encoding/bcs-reader.js';
-import type { BcsWriter } from '../encoding/bcs-writer.js';
-import { demand } from '../errors.js';
-import { findPathFault } from './paths.js';
+import type { BcsReader } from '../encoding/bcs-reader.ts';
+import type { BcsWriter } from '../encoding/bcs-writer.ts';
+import { demand } from '../errors.ts';
+import { findPathFault } from './paths.ts';
 
 /** The limit of a chunk, and of a page. */
 export const MAX_CHUNK_SIZE = 4 << 20;

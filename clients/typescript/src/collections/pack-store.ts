@@ -1,12 +1,12 @@
-import { itemAt, mapConcurrently, sum } from '../arrays.js';
-import { inMemory } from '../blobs/content.js';
-import { randomKey, uploadChecked } from '../blobs/store.js';
-import { isBlobId } from '../encoding/ids.js';
-import { WalrusError } from '../errors.js';
-import type { Network } from '../network.js';
-import type { BlobEncoding, CallOptions, Journal } from '../options.js';
-import { findUsable, type Term } from './copies.js';
-import type { Pack } from './packs.js';
+import { itemAt, mapConcurrently, sum } from '../arrays.ts';
+import { inMemory } from '../blobs/content.ts';
+import { randomKey, uploadChecked } from '../blobs/store.ts';
+import { isBlobId } from '../encoding/ids.ts';
+import { WalrusError } from '../errors.ts';
+import type { Network } from '../network.ts';
+import type { BlobEncoding, CallOptions, Journal } from '../options.ts';
+import { findUsable, type Term } from './copies.ts';
+import type { Pack } from './packs.ts';
 
 const PACKS_AT_ONCE = 3;
 

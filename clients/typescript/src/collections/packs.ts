@@ -1,7 +1,7 @@
-import { mapConcurrently, sum } from '../arrays.js';
-import { type Bytes, concat, fromHex } from '../encoding/bytes.js';
-import { sha256Of } from '../encoding/hashes.js';
-import type { Piece } from './files.js';
+import { mapConcurrently, sum } from '../arrays.ts';
+import { type Bytes, concat, fromHex } from '../encoding/bytes.ts';
+import { sha256Of } from '../encoding/hashes.ts';
+import type { Piece } from './files.ts';
 
 const PIECES_AT_ONCE = 8;
 

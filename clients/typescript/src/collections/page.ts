@@ -1,12 +1,12 @@
-import { ascends, itemAt, sum } from '../arrays.js';
-import { BcsReader } from '../encoding/bcs-reader.js';
-import { BcsWriter } from '../encoding/bcs-writer.js';
-import type { Bytes } from '../encoding/bytes.js';
-import { compareBlobIds } from '../encoding/ids.js';
-import { demand } from '../errors.js';
-import { type Chunk, type ListedBlob, MAX_FILES_PER_PAGE, placeWriter, readPath, readPlace } from './manifest.js';
-import { comparePaths, isContentType } from './paths.js';
-import type { Root } from './root.js';
+import { ascends, itemAt, sum } from '../arrays.ts';
+import { BcsReader } from '../encoding/bcs-reader.ts';
+import { BcsWriter } from '../encoding/bcs-writer.ts';
+import type { Bytes } from '../encoding/bytes.ts';
+import { compareBlobIds } from '../encoding/ids.ts';
+import { demand } from '../errors.ts';
+import { type Chunk, type ListedBlob, MAX_FILES_PER_PAGE, placeWriter, readPath, readPlace } from './manifest.ts';
+import { comparePaths, isContentType } from './paths.ts';
+import type { Root } from './root.ts';
 
 const HASH_OF_NOTHING = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 

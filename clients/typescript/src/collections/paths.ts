@@ -1,4 +1,4 @@
-import { utf8 } from '../encoding/bytes.js';
+import { utf8 } from '../encoding/bytes.ts';
 
 const MAX_PATH_BYTES = 1024;
 

@@ -1,17 +1,17 @@
 // What a publication does before it pays. It loads on first use, so that it adds nothing to a page that only reads.
 
-import { maxBlobSize } from '../blobs/geometry.js';
-import { fromHex } from '../encoding/bytes.js';
-import { toBlobId } from '../encoding/ids.js';
-import { WalrusError } from '../errors.js';
-import { getInfo, getLimits, requireSupport } from '../ledger/queries.js';
-import type { Network } from '../network.js';
-import { checkFiles } from './checks/checks.js';
-import type { Term } from './copies.js';
-import { hashFiles, type InputFile } from './files.js';
-import { chunkSizeOf, layOut } from './layout.js';
-import { readPrevious } from './previous.js';
-import type { PublishOptions } from './publish-options.js';
+import { maxBlobSize } from '../blobs/geometry.ts';
+import { fromHex } from '../encoding/bytes.ts';
+import { toBlobId } from '../encoding/ids.ts';
+import { WalrusError } from '../errors.ts';
+import { getInfo, getLimits, requireSupport } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
+import { checkFiles } from './checks/checks.ts';
+import type { Term } from './copies.ts';
+import { hashFiles, type InputFile } from './files.ts';
+import { chunkSizeOf, layOut } from './layout.ts';
+import { readPrevious } from './previous.ts';
+import type { PublishOptions } from './publish-options.ts';
 
 // Smaller packs would cost mostly overhead.
 const MIN_PACK_SIZE = 1 << 20;

@@ -1,21 +1,21 @@
 // Reads the version that a publication builds on.
 
-import { download } from '../blobs/download.js';
-import { sha256Of } from '../encoding/hashes.js';
-import { WalrusError } from '../errors.js';
-import { encodingOf, type Holding } from '../ledger/queries.js';
-import type { Network } from '../network.js';
-import type { BlobEncoding } from '../options.js';
-import { collect } from '../streams.js';
-import { probeHoldings, selectUsable, type Term } from './copies.js';
-import type { HashedFile } from './files.js';
-import { MAX_PACK_SIZE } from './layout.js';
-import type { Chunk } from './manifest.js';
-import { LAST_ENCODING, LAST_PUBLISHED } from './pack-store.js';
-import type { PublishOptions } from './publish-options.js';
-import { ManifestReader } from './reader.js';
-import { type EarlierVersion, findReusable, groupByPack } from './reuse.js';
-import type { Root } from './root.js';
+import { download } from '../blobs/download.ts';
+import { sha256Of } from '../encoding/hashes.ts';
+import { WalrusError } from '../errors.ts';
+import { encodingOf, type Holding } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
+import type { BlobEncoding } from '../options.ts';
+import { collect } from '../streams.ts';
+import { probeHoldings, selectUsable, type Term } from './copies.ts';
+import type { HashedFile } from './files.ts';
+import { MAX_PACK_SIZE } from './layout.ts';
+import type { Chunk } from './manifest.ts';
+import { LAST_ENCODING, LAST_PUBLISHED } from './pack-store.ts';
+import type { PublishOptions } from './publish-options.ts';
+import { ManifestReader } from './reader.ts';
+import { type EarlierVersion, findReusable, groupByPack } from './reuse.ts';
+import type { Root } from './root.ts';
 
 export interface Basis {
   /** The encoding of the blobs that hold the new version's files. */

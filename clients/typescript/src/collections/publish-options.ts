@@ -1,4 +1,4 @@
-import type { BlobEncoding, CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.js';
+import type { BlobEncoding, CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.ts';
 
 export interface PublishOptions extends CallOptions, LifetimeOptions, TrustOptions {
   /** A public name of up to 255 characters. It does not change the id. */

@@ -1,17 +1,17 @@
-import { itemAt } from '../arrays.js';
-import { fileHeaders } from '../blobs/file-headers.js';
-import { requireEncoding } from '../blobs/store.js';
-import { WalrusError } from '../errors.js';
-import { getHoldings, getUrl } from '../ledger/queries.js';
-import type { Network } from '../network.js';
-import type { BlobEncoding } from '../options.js';
-import { meetTerm, PART_TYPE, ROOT_TYPE } from './copies.js';
-import type { InputFile } from './files.js';
-import { layOut } from './layout.js';
-import { LAST_ENCODING, LAST_PUBLISHED, PackStore } from './pack-store.js';
-import { pieceInMemory } from './packs.js';
-import { plan } from './plan.js';
-import type { PublishOptions } from './publish-options.js';
+import { itemAt } from '../arrays.ts';
+import { fileHeaders } from '../blobs/file-headers.ts';
+import { requireEncoding } from '../blobs/store.ts';
+import { WalrusError } from '../errors.ts';
+import { getHoldings, getUrl } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
+import type { BlobEncoding } from '../options.ts';
+import { meetTerm, PART_TYPE, ROOT_TYPE } from './copies.ts';
+import type { InputFile } from './files.ts';
+import { layOut } from './layout.ts';
+import { LAST_ENCODING, LAST_PUBLISHED, PackStore } from './pack-store.ts';
+import { pieceInMemory } from './packs.ts';
+import { plan } from './plan.ts';
+import type { PublishOptions } from './publish-options.ts';
 
 export interface PublishedCollection {
   readonly collectionId: string;

@@ -1,17 +1,17 @@
-import { itemAt, sum } from '../arrays.js';
-import { download } from '../blobs/download.js';
-import { isFullBlob, mismatchError } from '../blobs/read.js';
-import { type Bytes, concat } from '../encoding/bytes.js';
-import { sha256Of } from '../encoding/hashes.js';
-import { requireBlobId } from '../encoding/ids.js';
-import { demand, hasCode, parsing, WalrusError } from '../errors.js';
-import type { Gateway } from '../gateway/gateway.js';
-import type { Network } from '../network.js';
-import { collect } from '../streams.js';
-import type { Chunk } from './manifest.js';
-import { type ManifestFile, parsePage } from './page.js';
-import { comparePaths } from './paths.js';
-import { findPage, MAX_ROOT_SIZE, parseRoot, type Root } from './root.js';
+import { itemAt, sum } from '../arrays.ts';
+import { download } from '../blobs/download.ts';
+import { isFullBlob, mismatchError } from '../blobs/read.ts';
+import { type Bytes, concat } from '../encoding/bytes.ts';
+import { sha256Of } from '../encoding/hashes.ts';
+import { requireBlobId } from '../encoding/ids.ts';
+import { demand, hasCode, parsing, WalrusError } from '../errors.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import type { Network } from '../network.ts';
+import { collect } from '../streams.ts';
+import type { Chunk } from './manifest.ts';
+import { type ManifestFile, parsePage } from './page.ts';
+import { comparePaths } from './paths.ts';
+import { findPage, MAX_ROOT_SIZE, parseRoot, type Root } from './root.ts';
 
 const CACHED_PAGES = 16;
 

@@ -1,7 +1,7 @@
-import { sum } from '../arrays.js';
-import type { HashedFile, Piece } from './files.js';
-import type { Chunk, ListedBlob } from './manifest.js';
-import type { Root } from './root.js';
+import { sum } from '../arrays.ts';
+import type { HashedFile, Piece } from './files.ts';
+import type { Chunk, ListedBlob } from './manifest.ts';
+import type { Root } from './root.ts';
 
 // Every blob costs more than this in overhead.
 const SMALL_BLOB_SIZE = 1 << 20;

@@ -1,11 +1,11 @@
-import { ascends } from '../arrays.js';
-import { BcsReader } from '../encoding/bcs-reader.js';
-import { BcsWriter } from '../encoding/bcs-writer.js';
-import { type Bytes, utf8 } from '../encoding/bytes.js';
-import { compareBlobIds } from '../encoding/ids.js';
-import { demand, LaterVersionError } from '../errors.js';
-import { type Chunk, type ListedBlob, MAX_CHUNK_SIZE, MAX_FILES_PER_PAGE, placeWriter, readPath, readPlace } from './manifest.js';
-import { comparePaths } from './paths.js';
+import { ascends } from '../arrays.ts';
+import { BcsReader } from '../encoding/bcs-reader.ts';
+import { BcsWriter } from '../encoding/bcs-writer.ts';
+import { type Bytes, utf8 } from '../encoding/bytes.ts';
+import { compareBlobIds } from '../encoding/ids.ts';
+import { demand, LaterVersionError } from '../errors.ts';
+import { type Chunk, type ListedBlob, MAX_CHUNK_SIZE, MAX_FILES_PER_PAGE, placeWriter, readPath, readPlace } from './manifest.ts';
+import { comparePaths } from './paths.ts';
 
 export const MAX_ROOT_SIZE = 16 << 20;
 

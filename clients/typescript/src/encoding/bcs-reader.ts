@@ -1,7 +1,7 @@
-import { itemAt } from '../arrays.js';
-import { demand, FormatError } from '../errors.js';
-import { toHex } from './bytes.js';
-import { toBlobId, toObjectId } from './ids.js';
+import { itemAt } from '../arrays.ts';
+import { demand, FormatError } from '../errors.ts';
+import { toHex } from './bytes.ts';
+import { toBlobId, toObjectId } from './ids.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 

@@ -1,5 +1,5 @@
-import { type Bytes, fromHex, utf8 } from './bytes.js';
-import { fromBlobId, fromObjectId } from './ids.js';
+import { type Bytes, fromHex, utf8 } from './bytes.ts';
+import { fromBlobId, fromObjectId } from './ids.ts';
 
 /** Writes BCS. A number that does not fit its type is refused, not cut. */
 export class BcsWriter {

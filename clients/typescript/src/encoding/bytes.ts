@@ -1,4 +1,4 @@
-import { sum } from '../arrays.js';
+import { sum } from '../arrays.ts';
 
 export { bytesToHex as toHex, hexToBytes as fromHex } from '@noble/hashes/utils.js';
 

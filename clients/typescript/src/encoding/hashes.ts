@@ -1,6 +1,6 @@
 import { blake2b } from '@noble/hashes/blake2.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { type Bytes, concat, toHex } from './bytes.js';
+import { type Bytes, concat, toHex } from './bytes.ts';
 
 // Below this length, a call of Web Crypto costs more than it saves.
 const NATIVE_LENGTH = 4096;

@@ -1,4 +1,4 @@
-import { type Bytes, fromBase64, fromHex, toBase64, toHex } from './bytes.js';
+import { type Bytes, fromBase64, fromHex, toBase64, toHex } from './bytes.ts';
 
 // The last character carries two bits of padding, which must be zero.
 const BLOB_ID = /^[\w-]{42}[AEIMQUYcgkosw048]$/;

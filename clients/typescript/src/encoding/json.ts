@@ -1,5 +1,5 @@
-import { demand, FormatError } from '../errors.js';
-import { isBlobId, isObjectId } from './ids.js';
+import { demand, FormatError } from '../errors.ts';
+import { isBlobId, isObjectId } from './ids.ts';
 
 /** Checks a part of untrusted JSON, and returns it typed. `name` says where the part is. */
 export type Shape<T> = (value: unknown, name: string) => T;

@@ -1,7 +1,7 @@
-import type { Bytes } from '../encoding/bytes.js';
-import { WalrusError } from '../errors.js';
-import { collect, type Range, type StoredBlob } from '../streams.js';
-import { CHUNK_SIZE, chunkAt, createCipher, HEADER_SIZE, MAGIC, offsetOf, parametersOf, SEALED_SIZE } from './format.js';
+import type { Bytes } from '../encoding/bytes.ts';
+import { WalrusError } from '../errors.ts';
+import { collect, type Range, type StoredBlob } from '../streams.ts';
+import { CHUNK_SIZE, chunkAt, createCipher, HEADER_SIZE, MAGIC, offsetOf, parametersOf, SEALED_SIZE } from './format.ts';
 
 interface SealedChunk {
   readonly index: number;
@@ -39,7 +39,7 @@ async function* readChunks(blob: StoredBlob, first: number, end: number): AsyncG
   let index = first;
   let filled = 0;
   for await (const part of blob.read({ start: offsetOf(first), end: offsetOf(end) + 1 })) {
-    for (let offset = 0; offset < part.length; ) {
+    for (let offset = 0; offset < part.length;) {
       if (filled === SEALED_SIZE) {
         yield { index: index++, bytes: buffer, isLast: false };
         filled = 0;

@@ -1,9 +1,9 @@
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { changedError, type Source } from '../blobs/content.js';
-import { type Bytes, concat, utf8 } from '../encoding/bytes.js';
-import { sha256Of } from '../encoding/hashes.js';
-import { CHUNK_SIZE, chunkAt, countChunks, createCipher, derive, encryptedSize, MAGIC, offsetOf, parametersOf } from './format.js';
+import { changedError, type Source } from '../blobs/content.ts';
+import { type Bytes, concat, utf8 } from '../encoding/bytes.ts';
+import { sha256Of } from '../encoding/hashes.ts';
+import { CHUNK_SIZE, chunkAt, countChunks, createCipher, derive, encryptedSize, MAGIC, offsetOf, parametersOf } from './format.ts';
 
 const CHUNKS_PER_READ = 16;
 

@@ -1,10 +1,10 @@
-import type { Source } from '../blobs/content.js';
-import { type Bytes, randomBytes, toHex } from '../encoding/bytes.js';
-import type { Range, StoredBlob } from '../streams.js';
-import { decrypt } from './decrypt.js';
-import { encrypt } from './encrypt.js';
-import { derive, KEY_SIZE } from './format.js';
-import { parseKeyFile, parseKeyText } from './key-file.js';
+import type { Source } from '../blobs/content.ts';
+import { type Bytes, randomBytes, toHex } from '../encoding/bytes.ts';
+import type { Range, StoredBlob } from '../streams.ts';
+import { decrypt } from './decrypt.ts';
+import { encrypt } from './encrypt.ts';
+import { derive, KEY_SIZE } from './format.ts';
+import { parseKeyFile, parseKeyText } from './key-file.ts';
 
 function parseKey(key: Uint8Array | string): Bytes {
   if (key instanceof Uint8Array) {

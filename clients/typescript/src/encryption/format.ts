@@ -1,5 +1,5 @@
 // An encrypted blob is "WCE1", a salt, and chunks that each end with their AES-GCM tag. See docs/spec/encryption.md.
-import { type Bytes, utf8 } from '../encoding/bytes.js';
+import { type Bytes, utf8 } from '../encoding/bytes.ts';
 
 export const MAGIC = 'WCE1';
 export const KEY_SIZE = 32;

@@ -1,5 +1,5 @@
-import { type Bytes, fromBase64, fromHex } from '../encoding/bytes.js';
-import { KEY_SIZE } from './format.js';
+import { type Bytes, fromBase64, fromHex } from '../encoding/bytes.ts';
+import { KEY_SIZE } from './format.ts';
 
 const HEX = /^(?:0x)?([0-9a-fA-F]{64})$/;
 // The last character before "=" ends in two zero bits, so only 16 characters are valid there.

@@ -1,8 +1,8 @@
-import type { Bytes } from '../encoding/bytes.js';
-import * as json from '../encoding/json.js';
-import { FormatError, parsing, WalrusError, type WalrusErrorCode } from '../errors.js';
-import { collect } from '../streams.js';
-import type { Exchange } from './exchange.js';
+import type { Bytes } from '../encoding/bytes.ts';
+import * as json from '../encoding/json.ts';
+import { FormatError, parsing, WalrusError, type WalrusErrorCode } from '../errors.ts';
+import { collect } from '../streams.ts';
+import type { Exchange } from './exchange.ts';
 
 const MAX_JSON_BYTES = 16 << 20;
 const MAX_ERROR_BYTES = 64 << 10;

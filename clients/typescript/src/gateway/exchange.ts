@@ -1,4 +1,4 @@
-import { WalrusError } from '../errors.js';
+import { WalrusError } from '../errors.ts';
 
 // A longer delay makes a timer fire at once.
 const LONGEST_TIMER = 2 ** 31 - 1;

@@ -1,10 +1,10 @@
-import type { Bytes } from '../encoding/bytes.js';
-import type { Shape } from '../encoding/json.js';
-import { requireInteger } from '../errors.js';
-import type { CallOptions, WalrusClientOptions } from '../options.js';
-import { Answer } from './answer.js';
-import { Exchange } from './exchange.js';
-import { Retries } from './retries.js';
+import type { Bytes } from '../encoding/bytes.ts';
+import type { Shape } from '../encoding/json.ts';
+import { requireInteger } from '../errors.ts';
+import type { CallOptions, WalrusClientOptions } from '../options.ts';
+import { Answer } from './answer.ts';
+import { Exchange } from './exchange.ts';
+import { Retries } from './retries.ts';
 
 const BYTES_PER_TIMEOUT = 4 << 20;
 

@@ -1,4 +1,4 @@
-import { WalrusError } from '../errors.js';
+import { WalrusError } from '../errors.ts';
 
 const LONGEST_PAUSE = 30_000;
 const SHORTEST_HELD_PAUSE = 100;

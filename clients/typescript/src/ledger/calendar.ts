@@ -1,5 +1,5 @@
-import { requireInteger, WalrusError } from '../errors.js';
-import type { LifetimeOptions } from '../options.js';
+import { requireInteger, WalrusError } from '../errors.ts';
+import type { LifetimeOptions } from '../options.ts';
 
 const USUAL_LIFETIME = 7 * 86_400_000;
 const LATEST_TIME = 8.64e15;

@@ -1,8 +1,8 @@
 // What a gateway says of stakes, nodes and proposals. No proof covers any of it.
 
-import * as json from '../encoding/json.js';
-import { WalrusError } from '../errors.js';
-import type { Gateway } from '../gateway/gateway.js';
+import * as json from '../encoding/json.ts';
+import { WalrusError } from '../errors.ts';
+import type { Gateway } from '../gateway/gateway.ts';
 
 /** WAL that an account has staked with a storage node. Amounts are in FROST. */
 export interface WalrusStake {

@@ -1,9 +1,9 @@
 // How the ledger derives its ids (ledger format 1).
 
-import { BcsWriter } from '../encoding/bcs-writer.js';
-import { ledgerHash } from '../encoding/hashes.js';
-import { toBlobId, toObjectId } from '../encoding/ids.js';
-import type { Signer } from '../options.js';
+import { BcsWriter } from '../encoding/bcs-writer.ts';
+import { ledgerHash } from '../encoding/hashes.ts';
+import { toBlobId, toObjectId } from '../encoding/ids.ts';
+import type { Signer } from '../options.ts';
 
 /** The flag of Ed25519 in addresses, signatures and key files. */
 export const ED25519 = 0;

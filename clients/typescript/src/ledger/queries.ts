@@ -1,12 +1,12 @@
 // What a gateway says of the ledger. No proof covers any of it.
 
-import { batches } from '../arrays.js';
-import { MAX_SHARDS, MIN_SHARDS } from '../blobs/geometry.js';
-import { ANY_BLOB, isBlobId } from '../encoding/ids.js';
-import * as json from '../encoding/json.js';
-import { demand, WalrusError } from '../errors.js';
-import type { Gateway } from '../gateway/gateway.js';
-import type { BlobEncoding } from '../options.js';
+import { batches } from '../arrays.ts';
+import { MAX_SHARDS, MIN_SHARDS } from '../blobs/geometry.ts';
+import { ANY_BLOB, isBlobId } from '../encoding/ids.ts';
+import * as json from '../encoding/json.ts';
+import { demand, WalrusError } from '../errors.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import type { BlobEncoding } from '../options.ts';
 
 const HOLDINGS_PER_REQUEST = 100;
 

@@ -1,13 +1,13 @@
-import { batches } from '../arrays.js';
-import { BcsReader } from '../encoding/bcs-reader.js';
-import { type Bytes, toHex } from '../encoding/bytes.js';
-import { demand, parsing, WalrusError } from '../errors.js';
-import type { Gateway } from '../gateway/gateway.js';
-import type { Signer, WalrusClientOptions } from '../options.js';
-import type { Calendar } from './calendar.js';
-import { addressOf } from './ids.js';
-import { findAccount } from './queries.js';
-import { MAX_COMMANDS, Transaction } from './transaction.js';
+import { batches } from '../arrays.ts';
+import { BcsReader } from '../encoding/bcs-reader.ts';
+import { type Bytes, toHex } from '../encoding/bytes.ts';
+import { demand, parsing, WalrusError } from '../errors.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import type { Signer, WalrusClientOptions } from '../options.ts';
+import type { Calendar } from './calendar.ts';
+import { addressOf } from './ids.ts';
+import { findAccount } from './queries.ts';
+import { MAX_COMMANDS, Transaction } from './transaction.ts';
 
 const MAX_EFFECTS_BYTES = 4 << 20;
 const BINARY = { 'Content-Type': 'application/octet-stream', Accept: 'application/octet-stream' };

@@ -1,8 +1,8 @@
-import { BcsWriter } from '../encoding/bcs-writer.js';
-import { type Bytes, utf8 } from '../encoding/bytes.js';
-import { ledgerHash } from '../encoding/hashes.js';
-import type { Signer } from '../options.js';
-import { ED25519, RS2 } from './ids.js';
+import { BcsWriter } from '../encoding/bcs-writer.ts';
+import { type Bytes, utf8 } from '../encoding/bytes.ts';
+import { ledgerHash } from '../encoding/hashes.ts';
+import type { Signer } from '../options.ts';
+import { ED25519, RS2 } from './ids.ts';
 
 export const MAX_COMMANDS = 64;
 

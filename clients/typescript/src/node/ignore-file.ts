@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decodeAny, isUnicode } from '../encoding/text.js';
-import { ignoreRules } from './ignore-rules.js';
+import { decodeAny, isUnicode } from '../encoding/text.ts';
+import { ignoreRules } from './ignore-rules.ts';
 
 export const IGNORE_FILE = '.walrusignore';
 

@@ -1,5 +1,5 @@
 import { appendFile, readFile } from 'node:fs/promises';
-import type { Journal } from '../options.js';
+import type { Journal } from '../options.ts';
 
 // A note without a value deletes its key. A line that a crash has cut lacks its semicolon.
 const NOTE = /^([^ ]+)(?: ([^ ]*))?;$/;

@@ -1,7 +1,7 @@
 import type { Stats } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { type ContentSource, changedError } from '../blobs/content.js';
+import { type ContentSource, changedError } from '../blobs/content.ts';
 
 /** A file as content for `store` or `publish`. It is read in parts, and holds no handle in between. */
 export async function openFile(path: string): Promise<ContentSource> {

@@ -1,14 +1,14 @@
 import type { Stats } from 'node:fs';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { isAbsolute, join, relative, sep } from 'node:path';
-import { mapConcurrently } from '../arrays.js';
-import { SITE_RESOURCES, siteIgnoreRules } from '../collections/checks/site-resources.js';
-import type { CollectionFile } from '../collections/files.js';
-import { decodeAny } from '../encoding/text.js';
-import { IGNORE_FILE, readIgnoreFile, requireUnambiguous } from './ignore-file.js';
-import { ignoreRules } from './ignore-rules.js';
-import { fileSource } from './open-file.js';
-import { refusingKeys } from './secrets.js';
+import { mapConcurrently } from '../arrays.ts';
+import { SITE_RESOURCES, siteIgnoreRules } from '../collections/checks/site-resources.ts';
+import type { CollectionFile } from '../collections/files.ts';
+import { decodeAny } from '../encoding/text.ts';
+import { IGNORE_FILE, readIgnoreFile, requireUnambiguous } from './ignore-file.ts';
+import { ignoreRules } from './ignore-rules.ts';
+import { fileSource } from './open-file.ts';
+import { refusingKeys } from './secrets.ts';
 
 const IGNORED = ['.git', '.env', '.env.*', '.DS_Store', 'Thumbs.db', IGNORE_FILE];
 const ENTRIES_AT_ONCE = 16;

@@ -1,7 +1,7 @@
-import type { ContentSource } from '../blobs/content.js';
-import { decodeText } from '../encoding/text.js';
-import { KEY_SIZE } from '../encryption/format.js';
-import { parseKeyFile } from '../encryption/key-file.js';
+import type { ContentSource } from '../blobs/content.ts';
+import { decodeText } from '../encoding/text.ts';
+import { KEY_SIZE } from '../encryption/format.ts';
+import { parseKeyFile } from '../encryption/key-file.ts';
 
 const SAMPLE_LENGTH = 16 << 10;
 

@@ -1,4 +1,4 @@
-import { demand } from '../errors.js';
+import { demand } from '../errors.ts';
 
 const NODES_FOR_FIXED_CAP = 20;
 

@@ -1,9 +1,9 @@
-import type { BcsReader } from '../encoding/bcs-reader.js';
-import { BcsWriter } from '../encoding/bcs-writer.js';
-import { toHex, utf8 } from '../encoding/bytes.js';
-import { ledgerHash } from '../encoding/hashes.js';
-import { demand } from '../errors.js';
-import { type Certificate, type Committee, hashOfMembers, readCertificate, requireQuorum, requireSignature } from './committee.js';
+import type { BcsReader } from '../encoding/bcs-reader.ts';
+import { BcsWriter } from '../encoding/bcs-writer.ts';
+import { toHex, utf8 } from '../encoding/bytes.ts';
+import { ledgerHash } from '../encoding/hashes.ts';
+import { demand } from '../errors.ts';
+import { type Certificate, type Committee, hashOfMembers, readCertificate, requireQuorum, requireSignature } from './committee.ts';
 
 // Type 8, version 0, application 3.
 const CHECKPOINT_INTENT = [8, 0, 3];

@@ -1,10 +1,10 @@
 import { bls12_381 } from '@noble/curves/bls12-381.js';
-import { sum } from '../arrays.js';
-import type { BcsReader } from '../encoding/bcs-reader.js';
-import { BcsWriter } from '../encoding/bcs-writer.js';
-import { fromHex, toHex } from '../encoding/bytes.js';
-import { ledgerHash } from '../encoding/hashes.js';
-import { demand, FormatError } from '../errors.js';
+import { sum } from '../arrays.ts';
+import type { BcsReader } from '../encoding/bcs-reader.ts';
+import { BcsWriter } from '../encoding/bcs-writer.ts';
+import { fromHex, toHex } from '../encoding/bytes.ts';
+import { ledgerHash } from '../encoding/hashes.ts';
+import { demand, FormatError } from '../errors.ts';
 
 export interface Member {
   readonly nodeId: string;

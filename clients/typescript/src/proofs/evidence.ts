@@ -1,8 +1,8 @@
-import { itemAt } from '../arrays.js';
-import type { BcsReader } from '../encoding/bcs-reader.js';
-import { toHex } from '../encoding/bytes.js';
-import { ledgerHash } from '../encoding/hashes.js';
-import { demand } from '../errors.js';
+import { itemAt } from '../arrays.ts';
+import type { BcsReader } from '../encoding/bcs-reader.ts';
+import { toHex } from '../encoding/bytes.ts';
+import { ledgerHash } from '../encoding/hashes.ts';
+import { demand } from '../errors.ts';
 
 const MAX_DEPTH = 256;
 const INNER = Uint8Array.of(1);

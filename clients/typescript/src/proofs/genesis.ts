@@ -1,14 +1,14 @@
-import { itemAt } from '../arrays.js';
-import { MAX_SHARDS, MIN_SHARDS } from '../blobs/geometry.js';
-import { BcsReader } from '../encoding/bcs-reader.js';
-import { fromBase64, toHex, utf8 } from '../encoding/bytes.js';
-import { ledgerHash } from '../encoding/hashes.js';
-import { toObjectId } from '../encoding/ids.js';
-import * as json from '../encoding/json.js';
-import { demand, FormatError } from '../errors.js';
-import { deriveObjectId } from '../ledger/ids.js';
-import { apportion } from './apportion.js';
-import type { Committee } from './committee.js';
+import { itemAt } from '../arrays.ts';
+import { MAX_SHARDS, MIN_SHARDS } from '../blobs/geometry.ts';
+import { BcsReader } from '../encoding/bcs-reader.ts';
+import { fromBase64, toHex, utf8 } from '../encoding/bytes.ts';
+import { ledgerHash } from '../encoding/hashes.ts';
+import { toObjectId } from '../encoding/ids.ts';
+import * as json from '../encoding/json.ts';
+import { demand, FormatError } from '../errors.ts';
+import { deriveObjectId } from '../ledger/ids.ts';
+import { apportion } from './apportion.ts';
+import type { Committee } from './committee.ts';
 
 const MAX_NODES = 150;
 

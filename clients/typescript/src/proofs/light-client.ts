@@ -1,8 +1,8 @@
-import { WalrusError } from '../errors.js';
-import type { Gateway } from '../gateway/gateway.js';
-import type { WalrusClientOptions } from '../options.js';
-import { type Genesis, parseGenesis } from './genesis.js';
-import { type Availability, type Trust, verifyProof } from './verify.js';
+import { WalrusError } from '../errors.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import type { WalrusClientOptions } from '../options.ts';
+import { type Genesis, parseGenesis } from './genesis.ts';
+import { type Availability, type Trust, verifyProof } from './verify.ts';
 
 const MAX_PROOF_BYTES = 64 << 20;
 const CLOCK_TOLERANCE = 5 * 60_000;

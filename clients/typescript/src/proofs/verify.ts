@@ -1,9 +1,9 @@
-import { BcsReader } from '../encoding/bcs-reader.js';
-import { requireBlobId, toBlobId } from '../encoding/ids.js';
-import { demand, parsing, WalrusError } from '../errors.js';
-import { type Checkpoint, readCheckpoint, requireCheckpoint } from './checkpoint.js';
-import { type Committee, hashOfMembers, readMembers } from './committee.js';
-import { type Evidence, readEvidence, requireEvidence } from './evidence.js';
+import { BcsReader } from '../encoding/bcs-reader.ts';
+import { requireBlobId, toBlobId } from '../encoding/ids.ts';
+import { demand, parsing, WalrusError } from '../errors.ts';
+import { type Checkpoint, readCheckpoint, requireCheckpoint } from './checkpoint.ts';
+import { type Committee, hashOfMembers, readMembers } from './committee.ts';
+import { type Evidence, readEvidence, requireEvidence } from './evidence.ts';
 
 /** What a verifier believes. A `Genesis` fits, and so does the result of an earlier verification. */
 export interface Trust {

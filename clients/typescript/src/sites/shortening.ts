@@ -1,11 +1,11 @@
 // Funds belong to a collection, not to a site. So a move can shorten a kept site's life (collections 4).
 
-import { least } from '../arrays.js';
-import { getBlobsOf } from '../collections/reader.js';
-import { WalrusError } from '../errors.js';
-import { getHoldings, type Holding } from '../ledger/queries.js';
-import type { Network } from '../network.js';
-import type { WalrusSite } from './site.js';
+import { least } from '../arrays.ts';
+import { getBlobsOf } from '../collections/reader.ts';
+import { WalrusError } from '../errors.ts';
+import { getHoldings, type Holding } from '../ledger/queries.ts';
+import type { Network } from '../network.ts';
+import type { WalrusSite } from './site.ts';
 
 /** A kept site ends earlier than before its move. To restore its date, keep the new collection until `previousEnd`. */
 export interface SiteShortening {

@@ -1,15 +1,15 @@
-import { encodedLength } from '../blobs/geometry.js';
-import { getBlobsOf } from '../collections/reader.js';
-import { randomBytes } from '../encoding/bytes.js';
-import { requireObjectId } from '../encoding/ids.js';
-import { afterPayment, WalrusError } from '../errors.js';
-import { deriveBlobId, deriveObjectId } from '../ledger/ids.js';
-import { getBlobObject, getUrl, listOwned } from '../ledger/queries.js';
-import { Transaction } from '../ledger/transaction.js';
-import type { Network } from '../network.js';
-import type { CallOptions } from '../options.js';
-import { describeShortening, findShortening, type MovedSite } from './shortening.js';
-import { isSiteName, readPointer, type SitePointer, type WalrusSite, writePointer } from './site.js';
+import { encodedLength } from '../blobs/geometry.ts';
+import { getBlobsOf } from '../collections/reader.ts';
+import { randomBytes } from '../encoding/bytes.ts';
+import { requireObjectId } from '../encoding/ids.ts';
+import { afterPayment, WalrusError } from '../errors.ts';
+import { deriveBlobId, deriveObjectId } from '../ledger/ids.ts';
+import { getBlobObject, getUrl, listOwned } from '../ledger/queries.ts';
+import { Transaction } from '../ledger/transaction.ts';
+import type { Network } from '../network.ts';
+import type { CallOptions } from '../options.ts';
+import { describeShortening, findShortening, type MovedSite } from './shortening.ts';
+import { isSiteName, readPointer, type SitePointer, type WalrusSite, writePointer } from './site.ts';
 
 export interface CreateSiteOptions extends CallOptions {
   /** The owner's name for it: 1 to 63 lowercase letters, digits and inner hyphens. */

@@ -1,7 +1,7 @@
 // A site is a set of attributes on a blob object (collections 4).
 
-import { isBlobId } from '../encoding/ids.js';
-import type { ObjectArgument, Transaction } from '../ledger/transaction.js';
+import { isBlobId } from '../encoding/ids.ts';
+import type { ObjectArgument, Transaction } from '../ledger/transaction.ts';
 
 const COLLECTION = 'walrus-site';
 const PREVIOUS = 'walrus-site-previous';

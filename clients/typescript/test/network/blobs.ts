@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ed25519Keypair } from '@mysten/sui/keypairs/ed25519';
-import { concat } from '../../src/encoding/bytes.js';
-import { WalrusAccount } from '../../src/index.js';
-import { assertBytes, failure, textOf, toArray } from '../support/checks.js';
-import { Random } from '../support/random.js';
-import type { TestServer } from '../support/server.js';
+import { concat } from '../../src/encoding/bytes.ts';
+import { WalrusAccount } from '../../src/index.ts';
+import { assertBytes, failure, textOf, toArray } from '../support/checks.ts';
+import { Random } from '../support/random.ts';
+import type { TestServer } from '../support/server.ts';
 
 const DAY = 86_400_000;
 const PART = 4 << 20;

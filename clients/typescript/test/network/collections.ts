@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ROOT_TYPE } from '../../src/collections/copies.js';
-import { MAGIC } from '../../src/collections/root.js';
-import type { PublishProgress } from '../../src/index.js';
-import { assertBytes, failure, textOf, toArray } from '../support/checks.js';
-import { Random } from '../support/random.js';
-import type { TestServer } from '../support/server.js';
+import { ROOT_TYPE } from '../../src/collections/copies.ts';
+import { MAGIC } from '../../src/collections/root.ts';
+import type { PublishProgress } from '../../src/index.ts';
+import { assertBytes, failure, textOf, toArray } from '../support/checks.ts';
+import { Random } from '../support/random.ts';
+import type { TestServer } from '../support/server.ts';
 
 const MIB = 1 << 20;
 const random = new Random('collections');

@@ -4,13 +4,13 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { ManifestReader } from '../../src/collections/reader.js';
-import { Network } from '../../src/network.js';
-import { readFolder } from '../../src/node.js';
-import { assertBytes, failure } from '../support/checks.js';
-import { Random } from '../support/random.js';
-import { DOTNET_ENVIRONMENT, programOf, temporaryFolder } from '../support/repository.js';
-import type { TestServer } from '../support/server.js';
+import { ManifestReader } from '../../src/collections/reader.ts';
+import { Network } from '../../src/network.ts';
+import { readFolder } from '../../src/node.ts';
+import { assertBytes, failure } from '../support/checks.ts';
+import { Random } from '../support/random.ts';
+import { DOTNET_ENVIRONMENT, programOf, temporaryFolder } from '../support/repository.ts';
+import type { TestServer } from '../support/server.ts';
 
 const random = new Random('compact network');
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EncryptionKey } from '../../src/index.js';
-import { assertBytes, failure } from '../support/checks.js';
-import { Random } from '../support/random.js';
-import type { TestServer } from '../support/server.js';
+import { EncryptionKey } from '../../src/index.ts';
+import { assertBytes, failure } from '../support/checks.ts';
+import { Random } from '../support/random.ts';
+import type { TestServer } from '../support/server.ts';
 
 export function encryptionTests(server: TestServer): void {
   const encryption = EncryptionKey.generate();

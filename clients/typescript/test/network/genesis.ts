@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { computeBlobId } from '../../src/proofs.js';
-import { failure } from '../support/checks.js';
-import { Random } from '../support/random.js';
-import { readText } from '../support/repository.js';
-import { SHARDS, type TestServer } from '../support/server.js';
+import { computeBlobId } from '../../src/proofs.ts';
+import { failure } from '../support/checks.ts';
+import { Random } from '../support/random.ts';
+import { readText } from '../support/repository.ts';
+import { SHARDS, type TestServer } from '../support/server.ts';
 
 const random = new Random('genesis');
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failure } from '../support/checks.js';
-import { Random } from '../support/random.js';
-import type { TestServer } from '../support/server.js';
+import { failure } from '../support/checks.ts';
+import { Random } from '../support/random.ts';
+import type { TestServer } from '../support/server.ts';
 
 const DAY = 86_400_000;
 const random = new Random('keeping');

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hashFiles, inputsOf } from '../../src/collections/files.js';
-import { layOut } from '../../src/collections/layout.js';
-import { WalrusClient } from '../../src/index.js';
-import { readFolder } from '../../src/node.js';
-import { computeBlobId } from '../../src/proofs.js';
-import { assertBytes, failure, textOf, toArray } from '../support/checks.js';
-import { Random } from '../support/random.js';
-import { temporaryFolder } from '../support/repository.js';
-import { SHARDS, type TestServer } from '../support/server.js';
-import { casesOf } from '../support/vectors.js';
+import { hashFiles, inputsOf } from '../../src/collections/files.ts';
+import { layOut } from '../../src/collections/layout.ts';
+import { WalrusClient } from '../../src/index.ts';
+import { readFolder } from '../../src/node.ts';
+import { computeBlobId } from '../../src/proofs.ts';
+import { assertBytes, failure, textOf, toArray } from '../support/checks.ts';
+import { Random } from '../support/random.ts';
+import { temporaryFolder } from '../support/repository.ts';
+import { SHARDS, type TestServer } from '../support/server.ts';
+import { casesOf } from '../support/vectors.ts';
 
 const MIB = 1 << 20;
 const random = new Random('publishing');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { WalrusClient } from '../../src/index.js';
-import { failure, toArray } from '../support/checks.js';
-import type { TestServer } from '../support/server.js';
+import type { WalrusClient } from '../../src/index.ts';
+import { failure, toArray } from '../support/checks.ts';
+import type { TestServer } from '../support/server.ts';
 
 const YEAR = 365 * 86_400_000;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { itemAt } from '../../src/arrays.js';
-import { failure } from '../support/checks.js';
-import type { TestServer } from '../support/server.js';
+import { itemAt } from '../../src/arrays.ts';
+import { failure } from '../support/checks.ts';
+import type { TestServer } from '../support/server.ts';
 
 const WAL = 1_000_000_000n;
 

@@ -4,12 +4,12 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { WalrusAccount } from '../../src/index.js';
-import { readFolder } from '../../src/node.js';
-import { assertBytes } from '../support/checks.js';
-import { Random } from '../support/random.js';
-import { DOTNET_ENVIRONMENT, programOf, temporaryFolder } from '../support/repository.js';
-import { TestServer } from '../support/server.js';
+import { WalrusAccount } from '../../src/index.ts';
+import { readFolder } from '../../src/node.ts';
+import { assertBytes } from '../support/checks.ts';
+import { Random } from '../support/random.ts';
+import { DOTNET_ENVIRONMENT, programOf, temporaryFolder } from '../support/repository.ts';
+import { TestServer } from '../support/server.ts';
 
 const random = new Random('command');
 

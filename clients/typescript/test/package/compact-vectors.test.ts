@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { PACKAGE, readVectors } from '../support/repository.js';
+import { PACKAGE, readVectors } from '../support/repository.ts';
 
 for (const encoding of ['compact', 'balanced']) {
   test(`the vectors of ${encoding} blobs are those that the script prints`, () => {

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { PACKAGE, REPOSITORY, readText, temporaryFolder } from '../support/repository.js';
+import { PACKAGE, REPOSITORY, readText, temporaryFolder } from '../support/repository.ts';
 
 const TOOLS = join(REPOSITORY, 'contracts/scripts');
 

@@ -9,14 +9,14 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { findType } from '../../src/blobs/file-types.js';
-import { WalrusAccount } from '../../src/index.js';
-import { listen, serve } from '../support/http.js';
-import { PACKAGE, readText, temporaryFolder } from '../support/repository.js';
-import { TestServer } from '../support/server.js';
+import { findType } from '../../src/blobs/file-types.ts';
+import { WalrusAccount } from '../../src/index.ts';
+import { listen, serve } from '../support/http.ts';
+import { PACKAGE, readText, temporaryFolder } from '../support/repository.ts';
+import { TestServer } from '../support/server.ts';
 
-const VITE = 'vite@8.3.4';
-// Its development server moves dependencies away from their WebAssembly.
+const VITE = 'vite@8.4.6';
+// Version 7 is tested too, because its development server moves dependencies away from their WebAssembly.
 const VITE_7 = 'vite7@npm:vite@7.3.8';
 const CHROMIUM = 'chromium-headless-shell';
 const SAMPLE_OUTPUT = /^hello, walrus\nhttp:\/\/\S+\/ \{"name":"One"\}\n/;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { WalrusError, type WalrusErrorCode } from '../../src/index.js';
+import { WalrusError, type WalrusErrorCode } from '../../src/index.ts';
 
 /** Returns the error with which the call fails. */
 export async function failure(call: Promise<unknown>, code: WalrusErrorCode, message = /./): Promise<WalrusError> {

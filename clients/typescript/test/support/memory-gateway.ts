@@ -1,8 +1,8 @@
-import { computeBlobId } from '../../src/blobs/blob-id.js';
-import { maxBlobSize } from '../../src/blobs/geometry.js';
-import { type CollectionFiles, hashFiles, inputsOf } from '../../src/collections/files.js';
-import { chunkSizeOf, layOut } from '../../src/collections/layout.js';
-import { WalrusClient, type WalrusClientOptions } from '../../src/index.js';
+import { computeBlobId } from '../../src/blobs/blob-id.ts';
+import { maxBlobSize } from '../../src/blobs/geometry.ts';
+import { type CollectionFiles, hashFiles, inputsOf } from '../../src/collections/files.ts';
+import { chunkSizeOf, layOut } from '../../src/collections/layout.ts';
+import { WalrusClient, type WalrusClientOptions } from '../../src/index.ts';
 
 export function infoOf(nShards: number) {
   const time = new Date().toISOString();

@@ -3,10 +3,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import type { TestContext } from 'node:test';
-import { fileURLToPath } from 'node:url';
 
-// This file runs from obj/test/support.
-export const PACKAGE = fileURLToPath(new URL('../../..', import.meta.url));
+export const PACKAGE = resolve(import.meta.dirname, '../..');
 export const REPOSITORY = resolve(PACKAGE, '../..');
 
 export function readText(path: string): string {
@@ -22,7 +20,7 @@ export const DOTNET_ENVIRONMENT = { ...process.env, DOTNET_TieredPGO: '0' };
 
 /** A program of the Release build, unless the variable names another. */
 export function programOf(variable: string, project: string, name: string): string {
-  return process.env[variable] ?? join(REPOSITORY, 'src', project, 'bin/Release/net10.0', name);
+  return process.env[variable] ?? join(REPOSITORY, 'src', project, 'bin/Release', name);
 }
 
 export async function temporaryFolder(test: TestContext, files: Record<string, string | Uint8Array> = {}): Promise<string> {

@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { WalrusAccount, WalrusClient, type WalrusClientOptions } from '../../src/index.js';
-import { listen } from './http.js';
-import { DOTNET_ENVIRONMENT, programOf } from './repository.js';
+import { WalrusAccount, WalrusClient, type WalrusClientOptions } from '../../src/index.ts';
+import { listen } from './http.ts';
+import { DOTNET_ENVIRONMENT, programOf } from './repository.ts';
 
 const NODES = 4;
 

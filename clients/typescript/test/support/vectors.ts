@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { computeBlobId } from '../../src/proofs.js';
-import { sha256 } from './checks.js';
-import { readVectors } from './repository.js';
+import { computeBlobId } from '../../src/proofs.ts';
+import { sha256 } from './checks.ts';
+import { readVectors } from './repository.ts';
 
 type Generator = { kind: 'affine'; a: number; b: number } | { kind: 'xorshift32'; seed: number } | { kind: 'constant'; value: number };
 

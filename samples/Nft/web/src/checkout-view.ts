@@ -1,9 +1,9 @@
 // Shows the pictures on their way: first with their price, then with the steps of their order.
 import type { Hex } from 'viem';
-import { type Checkout, endowmentOf, priceOf } from './checkout.js';
-import type { OpenDrop } from './collection.js';
-import { find, list, write } from './dom.js';
-import { bytes, count, day, ether, moment, titleOf } from './words.js';
+import { type Checkout, endowmentOf, priceOf } from './checkout.ts';
+import type { OpenDrop } from './collection.ts';
+import { find, list, write } from './dom.ts';
+import { bytes, count, day, ether, moment, titleOf } from './words.ts';
 
 export function chosenYears(): bigint {
   return BigInt(find<HTMLInputElement>('[name=years]:checked').value);

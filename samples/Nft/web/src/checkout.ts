@@ -1,9 +1,9 @@
 import type { Hex } from 'viem';
-import { computeBlobId, toText } from './blob-id.js';
-import type { ChainState, Collection, MintedDrop, OpenDrop } from './collection.js';
-import type { Gateway, OrderProgress, Quote } from './gateway.js';
-import type { Shelf } from './shelf.js';
-import { count, explain, titleOf } from './words.js';
+import { computeBlobId, toText } from './blob-id.ts';
+import type { ChainState, Collection, MintedDrop, OpenDrop } from './collection.ts';
+import type { Gateway, OrderProgress, Quote } from './gateway.ts';
+import type { Shelf } from './shelf.ts';
+import { count, explain, titleOf } from './words.ts';
 
 const MAX_PICTURES = 50;
 const MAX_BYTES = 20_000_000;

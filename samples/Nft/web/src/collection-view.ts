@@ -1,8 +1,8 @@
 // Shows the minted tokens, and how long each endowment lasts.
-import { type Checkout, DAYS_PER_YEAR } from './checkout.js';
-import type { MintedDrop } from './collection.js';
-import { find, list, write } from './dom.js';
-import { count, day, ether, span } from './words.js';
+import { type Checkout, DAYS_PER_YEAR } from './checkout.ts';
+import type { MintedDrop } from './collection.ts';
+import { find, list, write } from './dom.ts';
+import { count, day, ether, span } from './words.ts';
 
 export function showCollection(checkout: Checkout): void {
   const drops = checkout.chain?.minted ?? [];

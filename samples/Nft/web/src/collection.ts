@@ -1,8 +1,8 @@
 import { type Address, createWalletClient, type EstimateContractGasParameters, getContract, type Hex, http, publicActions } from 'viem';
 import { foundry } from 'viem/chains';
-import { escrowAbi, keepsakesAbi } from './artifacts.js';
-import type { Quote } from './gateway.js';
-import type { Settings } from './settings.js';
+import { escrowAbi, keepsakesAbi } from './artifacts.ts';
+import type { Quote } from './gateway.ts';
+import type { Settings } from './settings.ts';
 
 const STAGES = ['unknown', 'paid', 'minted', 'refunded'] as const;
 const SETTLED = 2;

@@ -1,5 +1,5 @@
 import { type Address, type Hex, zeroAddress } from 'viem';
-import { fromText, toText } from './blob-id.js';
+import { fromText, toText } from './blob-id.ts';
 
 /** The keeper's terms. Amounts are in wei, and times in seconds. */
 export interface Quote {

@@ -1,12 +1,12 @@
-import { Checkout } from './checkout.js';
-import { chosenYears, showCheckout } from './checkout-view.js';
-import { Collection } from './collection.js';
-import { showCollection } from './collection-view.js';
-import { find, write } from './dom.js';
-import { Gateway } from './gateway.js';
-import type { Settings } from './settings.js';
-import { Shelf } from './shelf.js';
-import { ether, explain } from './words.js';
+import { Checkout } from './checkout.ts';
+import { chosenYears, showCheckout } from './checkout-view.ts';
+import { Collection } from './collection.ts';
+import { showCollection } from './collection-view.ts';
+import { find, write } from './dom.ts';
+import { Gateway } from './gateway.ts';
+import type { Settings } from './settings.ts';
+import { Shelf } from './shelf.ts';
+import { ether, explain } from './words.ts';
 
 const POLL_MS = 1000;
 

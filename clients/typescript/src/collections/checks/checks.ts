@@ -1,15 +1,15 @@
 // Finds what will not work as the publisher expects, before anything is sent. The .NET client makes the same checks, and
 // tests/vectors/publishing.json holds both to the same messages.
 
-import { mapConcurrently } from '../../arrays.js';
-import { findType } from '../../blobs/file-types.js';
-import { decodeAny, isUtf8 } from '../../encoding/text.js';
-import { WalrusError } from '../../errors.js';
-import type { InputFile } from '../files.js';
-import { MAX_CHUNK_SIZE } from '../manifest.js';
-import { checkCompressed } from './compressed.js';
-import { checkHeaders, checkRedirects } from './site-files.js';
-import { checkSiteResources, SITE_RESOURCES } from './site-resources.js';
+import { mapConcurrently } from '../../arrays.ts';
+import { findType } from '../../blobs/file-types.ts';
+import { decodeAny, isUtf8 } from '../../encoding/text.ts';
+import { WalrusError } from '../../errors.ts';
+import type { InputFile } from '../files.ts';
+import { MAX_CHUNK_SIZE } from '../manifest.ts';
+import { checkCompressed } from './compressed.ts';
+import { checkHeaders, checkRedirects } from './site-files.ts';
+import { checkSiteResources, SITE_RESOURCES } from './site-resources.ts';
 
 const FILES_AT_ONCE = 8;
 const MAX_WARNINGS = 20;

@@ -1,6 +1,6 @@
-import type { Source } from '../../blobs/content.js';
-import type { Bytes } from '../../encoding/bytes.js';
-import type { InputFile } from '../files.js';
+import type { Source } from '../../blobs/content.ts';
+import type { Bytes } from '../../encoding/bytes.ts';
+import type { InputFile } from '../files.ts';
 
 const BLOCK_SIZE = 64 << 10;
 
@@ -43,7 +43,7 @@ function streamOf(source: Source): ReadableStream<Bytes> {
 /** It stops at the first difference. Damaged input counts as one. */
 async function unpacksTo(unpacked: ReadableStream<Bytes>, expected: Source): Promise<boolean> {
   const reader = unpacked.getReader();
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const [read] = await Promise.allSettled([reader.read()]);
     if (read.status === 'rejected') return false;
     const found = read.value.value;
