@@ -8,7 +8,9 @@ import { WalrusAccount } from '../src/index.ts';
 import { ignoreRules } from '../src/node/ignore-rules.ts';
 import { openFile, openJournal, type ReadFolderOptions, readFolder } from '../src/node.ts';
 import { textOf } from './support/checks.ts';
+import { drawIgnoreCase, foldersOf } from './support/ignore-cases.ts';
 import { MemoryGateway } from './support/memory-gateway.ts';
+import { Random, SEED } from './support/random.ts';
 import { temporaryFolder } from './support/repository.ts';
 
 async function pathsOf(folder: string, options: ReadFolderOptions = {}): Promise<string[]> {
@@ -70,6 +72,21 @@ test('rules have the syntax of .gitignore', () => {
     );
   }
   assert.throws(() => ignoreRules(['[z-a]']), /Invalid ignore rule "\[z-a\]"/);
+});
+
+test('a generated rule leaves out the paths that are made from it', () => {
+  const random = new Random('ignore rules');
+  for (let count = 0; count < 1000; count++) {
+    const { rule, matches } = drawIgnoreCase(random, 'k');
+    const isIgnored = ignoreRules([rule]);
+    const published = matches.filter((path) => !isIgnored(path, false) && !foldersOf(path).some((folder) => isIgnored(folder, true)));
+    assert.deepEqual(published, [], `Seed ${SEED}: ${rule} misses ${published.join(' ')}`);
+  }
+});
+
+test('the wildcards of a Walrus Site match a letter of two UTF-16 units', async (t) => {
+  const files = { 'a🦭': '', 'x/b🦭': '', 'c🦭🦭': '', 'ws-resources.json': '{ "ignore": ["a?", "b[!x]", "c?"] }' };
+  assert.deepEqual(await pathsOf(await temporaryFolder(t, files)), ['c🦭🦭', 'ws-resources.json']);
 });
 
 test('a link counts as its target, unless it leaves the folder or leads nowhere', async (t) => {

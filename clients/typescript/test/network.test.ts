@@ -4,6 +4,7 @@ import { collectionTests } from './network/collections.ts';
 import { compactTests } from './network/compact.ts';
 import { encryptionTests } from './network/encryption.ts';
 import { genesisTests } from './network/genesis.ts';
+import { ignoringTests } from './network/ignoring.ts';
 import { keepingTests } from './network/keeping.ts';
 import { publishingTests } from './network/publishing.ts';
 import { siteLifetimeTests, siteTests } from './network/sites.ts';
@@ -20,6 +21,7 @@ describe('a real network', () => {
   describe('encryption', () => encryptionTests(server));
   describe('collections', () => collectionTests(server));
   describe('publishing', () => publishingTests(server));
+  describe('ignore rules', () => ignoringTests(server));
   describe('the compact encoding', () => compactTests(server));
   describe('sites', () => siteTests(server));
   describe('a trusted genesis', () => genesisTests(server));

@@ -7,6 +7,9 @@ interface Rule {
 // An escaped letter, a class of letters, or any other letter.
 const TOKEN = /\\(.)|\[([!^]?)([^\]]+)\]|./gsu;
 const SLOPPY_SLASH = /(?<=^!?)\.[/\\]|(?<=[^/!])\\(?![ #!?[\]])/g;
+// This stands for `$`. Before a `$`, V8 skips to where the longest match would start, and counts a class such as `[^/]` as one UTF-16
+// unit. So in Node 26.15, `/a[^/]$/u` misses `a🦭`. Expressions that start with `^`, or have no longest match, are not affected.
+const END = '(?![^])';
 
 /** Compiles lines in the syntax of `.gitignore`. The last one that matches a path decides. */
 export function ignoreRules(lines: readonly string[]): (path: string, isFolder: boolean) => boolean {
@@ -38,7 +41,7 @@ function parseRule(line: string): Rule[] {
   const start = /\/[^/]/.test(glob) ? '^' : '';
   const parts = names.map((name, index) => (name !== '**' ? `/${toExpression(name)}` : index < names.length - 1 ? '(/.*)?' : '/.*'));
   try {
-    return [{ pattern: new RegExp(`${start}${parts.join('')}$`, 'su'), isNegated, needsFolder: glob.endsWith('/') }];
+    return [{ pattern: new RegExp(`${start}${parts.join('')}${END}`, 'su'), isNegated, needsFolder: glob.endsWith('/') }];
   } catch (cause) {
     throw new TypeError(`Invalid ignore rule ${JSON.stringify(line)}: a range of letters is out of order.`, { cause });
   }

@@ -1,4 +1,5 @@
 import { createCipheriv, createHash } from 'node:crypto';
+import { itemAt } from '../../src/arrays.ts';
 
 export const SEED = process.env.WALRUS_TEST_SEED ?? '1';
 
@@ -16,5 +17,9 @@ export class Random {
 
   below(limit: number): number {
     return this.#stream.update(Buffer.alloc(4)).readUInt32LE() % limit;
+  }
+
+  pick<T>(items: readonly T[]): T {
+    return itemAt(items, this.below(items.length));
   }
 }

@@ -74,10 +74,11 @@ export class TestServer {
     return walrus;
   }
 
-  /** Runs the `walrus` command against it, with the development account as the wallet. */
-  async run(...words: string[]): Promise<void> {
+  /** Runs the `walrus` command against it, with the development account as the wallet. Returns its output. */
+  async run(...words: string[]): Promise<string> {
     const env = { ...DOTNET_ENVIRONMENT, WALRUS_WALLET: join(this.keys, 'development.account.key') };
-    await promisify(execFile)(programOf('WALRUS_COMMAND', 'Walrus.Cli', 'walrus'), [...words, '--url', this.url], { env });
+    const command = programOf('WALRUS_COMMAND', 'Walrus.Cli', 'walrus');
+    return (await promisify(execFile)(command, [...words, '--url', this.url], { env })).stdout;
   }
 
   advanceEpochs(epochs: number): Promise<void> {
