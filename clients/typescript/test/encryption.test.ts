@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inMemory } from '../src/blobs/content.ts';
-import { type Bytes, fromHex } from '../src/encoding/bytes.ts';
+import type { Bytes } from '../src/encoding/bytes.ts';
 import { CHUNK_SIZE, HEADER_SIZE, offsetOf, SEALED_SIZE } from '../src/encryption/format.ts';
 import { EncryptionKey } from '../src/index.ts';
 import { assertBytes, failure, flipped, sha256 } from './support/checks.ts';
@@ -9,7 +9,7 @@ import { MemoryGateway } from './support/memory-gateway.ts';
 import { readVectors } from './support/repository.ts';
 
 const vectors = readVectors<{ key: string; idempotencyKey: string; cases: { length: number; sha256: string }[] }>('encryption.json');
-const encryption = new EncryptionKey(fromHex(vectors.key));
+const encryption = new EncryptionKey(Uint8Array.fromHex(vectors.key));
 const contentOf = (length: number) => Uint8Array.from({ length }, (_, index) => index % 251);
 const sourceOf = (content: Bytes) => encryption.encrypt(inMemory(content), vectors.idempotencyKey, undefined);
 
@@ -85,7 +85,7 @@ test("a key can be the content of the command's key file", () => {
     'encryption.json',
   ).key_files;
   const formsOf = (text: string) => [text, Buffer.from(text), Buffer.from(`\ufeff${text}`), Buffer.from(`\ufeff${text}`, 'utf16le')];
-  for (const content of valid.flatMap(formsOf)) assert.deepEqual(new EncryptionKey(content).export(), fromHex(key));
+  for (const content of valid.flatMap(formsOf)) assert.deepEqual(new EncryptionKey(content).export(), Uint8Array.fromHex(key));
   for (const content of invalid.flatMap(formsOf)) assert.throws(() => new EncryptionKey(content), /hex or Base64/);
 });
 

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { toBlobId } from '../src/encoding/ids.ts';
 import { WalrusClient, type WalrusClientOptions } from '../src/index.ts';
-import { failure, textOf, toArray } from './support/checks.ts';
+import { failure, textOf } from './support/checks.ts';
 import { listen, serve } from './support/http.ts';
 import { infoOf } from './support/memory-gateway.ts';
 
@@ -169,7 +169,7 @@ test('cancelling a stream closes its connection', async (t) => {
 
 test('a proxy may ignore a range, but not send another', async (t) => {
   const ignoring = await gatewayWith(t, (_, response) => response.end('abcdefgh'));
-  assert.deepEqual((await toArray(await ignoring.walrus.openRead(BLOB, { offset: 2, length: 3 }))).map(textOf), ['cde']);
+  assert.deepEqual((await Array.fromAsync(await ignoring.walrus.openRead(BLOB, { offset: 2, length: 3 }))).map(textOf), ['cde']);
   const shifting = await gatewayWith(t, (_, response) => response.writeHead(206, { 'Content-Range': 'bytes 20-22/80' }).end('abc'));
   await failure(shifting.walrus.read(BLOB, { offset: 2, length: 3 }), 'VerificationFailed', /another range/);
 });

@@ -7,7 +7,6 @@ import type { Pack } from '../src/collections/packs.ts';
 import { type ManifestFile, parsePage } from '../src/collections/page.ts';
 import type { EarlierVersion } from '../src/collections/reuse.ts';
 import { parseRoot } from '../src/collections/root.ts';
-import { fromHex } from '../src/encoding/bytes.ts';
 import { toBlobId } from '../src/encoding/ids.ts';
 import { sha256, textOf } from './support/checks.ts';
 import { Random } from './support/random.ts';
@@ -38,7 +37,7 @@ class Shelf {
   }
 
   #add(bytes: Uint8Array): string {
-    const blobId = toBlobId(fromHex(sha256(bytes)));
+    const blobId = toBlobId(Uint8Array.fromHex(sha256(bytes)));
     this.#blobs.set(blobId, bytes);
     return blobId;
   }
@@ -73,7 +72,7 @@ test('chunks are packed in the order of their paths, and equal ones once', async
     packs.map((pack) => textOf(pack.bytes)),
     [a + b, c, 'z'],
   );
-  assert.equal(packs[0]?.digest, sha256(fromHex(sha256(a) + sha256(b))));
+  assert.equal(packs[0]?.digest, sha256(Uint8Array.fromHex(sha256(a) + sha256(b))));
   assert.deepEqual(
     files.map((file) => file.sha256),
     [a, b, a, '', `${c}${c}z`].map(sha256),
@@ -174,7 +173,7 @@ test('changing one of 3,000 files of 1 MB sends under 1 %', async (t) => {
   let sent = 0;
   const count = async (packs: readonly Pack[]) => {
     sent += sum(packs, (pack) => pack.size);
-    return packs.map((pack) => toBlobId(fromHex(pack.digest)));
+    return packs.map((pack) => toBlobId(Uint8Array.fromHex(pack.digest)));
   };
   const files = Array.from({ length: 3000 }, (_, index) => fileOf(`${1000 + index}.png`, 1));
   const { root } = await layOut(files, 1000 * MIB, undefined, count);

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseRoot, writeRoot } from '../src/collections/root.ts';
-import { fromHex, toHex } from '../src/encoding/bytes.ts';
 import { parsing } from '../src/errors.ts';
-import { toArray } from './support/checks.ts';
 import { MemoryGateway } from './support/memory-gateway.ts';
 import { readVectors } from './support/repository.ts';
 
@@ -19,15 +17,15 @@ const { valid, invalid } = readVectors<{ valid: Vector[]; invalid: Vector[] }>('
 /** Serves the root, and each stored page at its place, and lists all files. */
 async function listFiles(vector: Vector) {
   const gateway = new MemoryGateway();
-  const bytes = Uint8Array.from(fromHex(vector.root));
+  const bytes = Uint8Array.from(Uint8Array.fromHex(vector.root));
   const root = parsing('InvalidCollection', vector.name, () => parseRoot(bytes));
   const places = root.pages.flatMap(({ content }) => (content instanceof Uint8Array ? [] : [content]));
   for (const [index, { blobId, offset }] of places.entries()) {
     const blob = gateway.blobs.get(blobId) ?? new Uint8Array(root.blobs.get(blobId)?.size ?? 0);
-    blob.set(fromHex(vector.stored_pages[index] ?? ''), offset);
+    blob.set(Uint8Array.fromHex(vector.stored_pages[index] ?? ''), offset);
     gateway.blobs.set(blobId, blob);
   }
-  return toArray((await gateway.client().collections.open(await gateway.add(bytes))).list());
+  return Array.fromAsync((await gateway.client().collections.open(await gateway.add(bytes))).list());
 }
 
 test('the valid manifests of the vectors give their files, and are written back unchanged', async () => {
@@ -35,7 +33,7 @@ test('the valid manifests of the vectors give their files, and are written back 
   for (const vector of valid) {
     const files = (await listFiles(vector)).map(({ contentType, ...file }) => ({ ...file, content_type: contentType }));
     assert.deepEqual(files, vector.files, vector.name);
-    assert.equal(toHex(writeRoot(parseRoot(fromHex(vector.root)))), vector.root);
+    assert.equal(writeRoot(parseRoot(Uint8Array.fromHex(vector.root))).toHex(), vector.root);
   }
 });
 

@@ -4,7 +4,7 @@ import { itemAt } from '../src/arrays.ts';
 import { type ManifestFile, parsePage, writePage } from '../src/collections/page.ts';
 import { comparePaths } from '../src/collections/paths.ts';
 import { parseRoot, type Root, writeRoot } from '../src/collections/root.ts';
-import { concat, toHex, utf8 } from '../src/encoding/bytes.ts';
+import { concat, utf8 } from '../src/encoding/bytes.ts';
 import { toBlobId } from '../src/encoding/ids.ts';
 import { FormatError } from '../src/errors.ts';
 import { sha256 } from './support/checks.ts';
@@ -65,7 +65,7 @@ test('a root that breaks a rule is refused with that rule', () => {
     [/blobs of its root are out of order/, rootWith({ blobs: listed([HIGH, 1], [LOW, 100]) })],
     [/blobs of its root are out of order/, spliced(good, blobCountAt + 1 + 36, 32, ...new Uint8Array(32).fill(0x10))],
     [/empty blob/, rootWith({ blobs: listed([LOW, 100], [HIGH, 0]) })],
-    [/pages are out of order/, rootWith({ pages: [...root.pages].reverse() })],
+    [/pages are out of order/, rootWith({ pages: root.pages.toReversed() })],
     [/pages are out of order/, rootWith({ pages: [storedPage, storedPage] })],
     [/path is not allowed/, rootWith({ pages: [{ ...storedPage, firstPath: '../x' }] })],
     [/page is empty or larger/, withPage(new Uint8Array())],
@@ -150,10 +150,10 @@ for (const [name, original, rewrite] of [
     for (let round = 0; round < 3000; round++) {
       const bytes = mutate(original, random);
       try {
-        assert.equal(toHex(rewrite(bytes)), toHex(bytes));
+        assert.equal(rewrite(bytes).toHex(), bytes.toHex());
         outcomes.accepted++;
       } catch (cause) {
-        if (!(cause instanceof FormatError)) throw new Error(`Seed ${SEED} gives ${toHex(bytes)}`, { cause });
+        if (!(cause instanceof FormatError)) throw new Error(`Seed ${SEED} gives ${bytes.toHex()}`, { cause });
         outcomes.refused++;
       }
     }

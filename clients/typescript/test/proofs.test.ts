@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { concat, fromBase64, toHex, utf8 } from '../src/encoding/bytes.ts';
+import { concat, utf8 } from '../src/encoding/bytes.ts';
 import { ledgerHash } from '../src/encoding/hashes.ts';
 import { toBlobId } from '../src/encoding/ids.ts';
 import { requireEvidence } from '../src/proofs/evidence.ts';
@@ -14,7 +14,7 @@ type Example = { networkId: string; blobId: string; height: number; epoch: numbe
 const file = readText('docs/examples/availability-proof.json');
 const example = JSON.parse(file) as Example;
 const genesis = parseGenesis(file);
-const proof = fromBase64(example.proof);
+const proof = Uint8Array.fromBase64(example.proof);
 const forged = { code: 'VerificationFailed' };
 
 // Each hand-over starts with a header's version and the network's id.
@@ -34,12 +34,15 @@ function positions(start: number, end: number): number[] {
 
 test('a genesis is read as JSON and as bytes', () => {
   assert.equal(genesis.networkId, example.networkId);
-  assert.deepEqual(parseGenesis(fromBase64(example.genesis)), genesis);
+  assert.deepEqual(parseGenesis(Uint8Array.fromBase64(example.genesis)), genesis);
   assert.deepEqual(parseGenesis(utf8(file)), genesis);
 });
 
 test('a damaged genesis is refused with the cause', () => {
-  assert.throws(() => parseGenesis(fromBase64(example.genesis).subarray(0, -1)), { name: 'TypeError', message: /ends too early/ });
+  assert.throws(() => parseGenesis(Uint8Array.fromBase64(example.genesis).subarray(0, -1)), {
+    name: 'TypeError',
+    message: /ends too early/,
+  });
   assert.throws(() => parseGenesis('{"genesis":"?"}'), /not base64/);
   assert.throws(() => parseGenesis('genesis.bin'), /not JSON/);
 });
@@ -100,7 +103,7 @@ test('absence is shown only by a leaf that stands where the key would', () => {
   const check = (key: Uint8Array, other: Uint8Array) => {
     const leaf = { key: other, valueHash: keyOf(7) };
     const root = ledgerHash(Uint8Array.of(1), ledgerHash(Uint8Array.of(2), leaf.key, leaf.valueHash), sibling);
-    requireEvidence({ key, value: undefined, siblings: [sibling], leaf }, toHex(root));
+    requireEvidence({ key, value: undefined, siblings: [sibling], leaf }, root.toHex());
   };
   check(keyOf(0x01), keyOf(0x02));
   assert.throws(() => check(keyOf(0x01), keyOf(0x01)), /does not show that the blob is absent/);

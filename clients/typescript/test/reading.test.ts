@@ -4,7 +4,7 @@ import { itemAt } from '../src/arrays.ts';
 import { parsePage, writePage } from '../src/collections/page.ts';
 import { writeRoot } from '../src/collections/root.ts';
 import { concat, utf8 } from '../src/encoding/bytes.ts';
-import { assertBytes, failure, flipped, sha256, textOf, toArray } from './support/checks.ts';
+import { assertBytes, failure, flipped, sha256, textOf } from './support/checks.ts';
 import { MemoryGateway } from './support/memory-gateway.ts';
 import { Random } from './support/random.ts';
 
@@ -22,7 +22,7 @@ test('every range of a file is read from the chunks that it touches', async () =
       assertBytes(await collection.read('long', { offset, length }), long.subarray(offset, offset + length));
     }
   }
-  assertBytes(concat(await toArray(await collection.openRead('long', { offset: 7 }))), long.subarray(7));
+  assertBytes(concat(await Array.fromAsync(await collection.openRead('long', { offset: 7 }))), long.subarray(7));
   assertBytes(await collection.read('empty'), new Uint8Array());
   gateway.sentBytes = 0;
   await collection.read('long', { offset: 1000, length: 1000 });
@@ -41,7 +41,7 @@ test('a stream fetches chunks on demand, and stops when it is cancelled', async 
   const cancellation = new AbortController();
   const stream = await collection.openRead('long', { signal: cancellation.signal });
   cancellation.abort(new Error('enough'));
-  await assert.rejects(toArray(stream), /enough/);
+  await assert.rejects(Array.fromAsync(stream), /enough/);
   await failure(collection.openRead('missing'), 'NotFound', /has no file "missing"/);
 });
 
@@ -55,7 +55,7 @@ test('finding a file reads one page, and a prefix only its pages', async () => {
   assert.equal((await collection.find(path))?.sha256, sha256(manyFiles[path] ?? ''));
   assert.equal(gateway.sentBytes, root.pages.findLast((page) => page.firstPath <= path)?.content.length);
 
-  const listed = async (prefix: string) => (await toArray(collection.list({ prefix }))).map((file) => file.path);
+  const listed = async (prefix: string) => (await Array.fromAsync(collection.list({ prefix }))).map((file) => file.path);
   assert.deepEqual(await listed('1/'), paths.slice(400, 800));
   const forPrefix = gateway.sentBytes;
   assert.deepEqual(await listed(''), paths);
@@ -136,8 +136,8 @@ test('a publisher cannot understate totals, or give a file a false hash', async 
   const open = async (changes: object) => gateway.client().collections.open(await gateway.add(writeRoot({ ...root, ...changes })));
   await failure((await open({ fileCount: 1 })).list().next(), 'InvalidCollection', /more files or bytes/);
   await failure((await open({ size: 2500 })).list().next(), 'InvalidCollection', /more files or bytes/);
-  await failure(toArray((await open({ fileCount: 3 })).list()), 'InvalidCollection', /fewer files or bytes/);
-  await failure(toArray((await open({ size: 2502 })).list()), 'InvalidCollection', /fewer files or bytes/);
+  await failure(Array.fromAsync((await open({ fileCount: 3 })).list()), 'InvalidCollection', /fewer files or bytes/);
+  await failure(Array.fromAsync((await open({ size: 2502 })).list()), 'InvalidCollection', /fewer files or bytes/);
 
   const { content } = itemAt(root.pages, 0);
   assert.ok(content instanceof Uint8Array);

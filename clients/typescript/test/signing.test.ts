@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { Ed25519Keypair } from '@mysten/sui/keypairs/ed25519';
 import { Secp256k1Keypair } from '@mysten/sui/keypairs/secp256k1';
 import { fundsFor } from '../src/account/keep.ts';
-import { fromHex, toHex } from '../src/encoding/bytes.ts';
 import { toBlobId } from '../src/encoding/ids.ts';
 import { WalrusAccount, WalrusClient } from '../src/index.ts';
 import { Transaction } from '../src/ledger/transaction.ts';
@@ -24,7 +23,8 @@ function exampleOf(name: string): string {
 test('transactions have the bytes of the specification', () => {
   const commands: Record<string, (transaction: Transaction) => unknown> = {
     reserve_space: (transaction) => transaction.reserveSpace(1 << 20, 5),
-    register_blob: (transaction) => transaction.registerBlob(1, toBlobId(fromHex('44'.repeat(32))), fromHex('55'.repeat(32)), 5e6, true),
+    register_blob: (transaction) =>
+      transaction.registerBlob(1, toBlobId(Uint8Array.fromHex('44'.repeat(32))), Uint8Array.fromHex('55'.repeat(32)), 5e6, true),
     extend_blob: (transaction) => transaction.extendBlob(object, 3),
     delete_blob: (transaction) => transaction.deleteBlob(object),
     burn_blob: (transaction) => transaction.burnBlob(object),
@@ -36,8 +36,8 @@ test('transactions have the bytes of the specification', () => {
     const transaction = new Transaction();
     add(transaction);
     const withCommand = (type: string) => exampleOf(type).replace(exampleOf('burn_wal'), exampleOf(name));
-    assert.equal(toHex(transaction.toBytes(header)), withCommand('Transaction'));
-    assert.equal(toHex(transaction.toBytes({ ...header, maxFee: 500n })), withCommand('TransactionWithMaxFee'));
+    assert.equal(transaction.toBytes(header).toHex(), withCommand('Transaction'));
+    assert.equal(transaction.toBytes({ ...header, maxFee: 500n }).toHex(), withCommand('TransactionWithMaxFee'));
   }
 });
 

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FILE_TYPES } from '../src/blobs/file-types.ts';
 import { encodedLength, maxBlobSize, storageUnits } from '../src/blobs/geometry.ts';
-import { fromHex, toHex } from '../src/encoding/bytes.ts';
 import { compareBlobIds, fromBlobId, isBlobId, toBlobId } from '../src/encoding/ids.ts';
 import { FormatError } from '../src/errors.ts';
 import { deriveBlobId } from '../src/ledger/ids.ts';
@@ -16,19 +15,20 @@ test('blob ids follow from their content', async () => {
 });
 
 test('blob ids follow from their root hash', () => {
-  for (const item of casesOf<BlobCase>('blobs.json')) assert.equal(deriveBlobId(item.size, fromHex(item.root_hash)), item.blob_id);
+  for (const item of casesOf<BlobCase>('blobs.json'))
+    assert.equal(deriveBlobId(item.size, Uint8Array.fromHex(item.root_hash)), item.blob_id);
 });
 
 test('blob ids have their text form, and the order of their bytes', () => {
   const cases = ['ids.json', 'blobs.json'].flatMap((name) => casesOf<{ blob_id: string; blob_id_hex: string }>(name));
   for (const { blob_id, blob_id_hex } of cases) {
     assert.ok(isBlobId(blob_id));
-    assert.equal(toBlobId(fromHex(blob_id_hex)), blob_id);
-    assert.equal(toHex(fromBlobId(blob_id)), blob_id_hex);
+    assert.equal(toBlobId(Uint8Array.fromHex(blob_id_hex)), blob_id);
+    assert.equal(fromBlobId(blob_id).toHex(), blob_id_hex);
   }
   const sorted = cases.map((item) => item.blob_id).sort(compareBlobIds);
   assert.deepEqual(
-    sorted.map((id) => toHex(fromBlobId(id))),
+    sorted.map((id) => fromBlobId(id).toHex()),
     cases.map((item) => item.blob_id_hex).sort(),
   );
 });
@@ -73,7 +73,7 @@ test('a bitmap names signers of the committee only', () => {
   type Case = { given: { level?: string; weights: number[]; signers: number[]; bitmapHex: string }; expect: { accepted?: boolean } };
   for (const { given, expect } of casesOf<Case>('control-plane/quorum.json', (item) => item.given.level === 'quorum')) {
     const members = given.weights.map((weight, index) => ({ weight, index }));
-    const run = () => requireQuorum(members, fromHex(given.bitmapHex)).map((member) => member.index);
+    const run = () => requireQuorum(members, Uint8Array.fromHex(given.bitmapHex)).map((member) => member.index);
     if (expect.accepted) assert.deepEqual(run(), given.signers);
     else assert.throws(run, FormatError);
   }
@@ -86,13 +86,17 @@ test('signatures and certificates are checked', () => {
   const { bls, certificates } = readVectors<{ bls: { sign: Signed[]; verify_negative: Signed[] }; certificates: Certified[] }>(
     'messages.json',
   );
-  const check = (item: Signed) => requireSignature([item.public_key], fromHex(item.message_hex), fromHex(item.signature));
+  const check = (item: Signed) =>
+    requireSignature([item.public_key], Uint8Array.fromHex(item.message_hex), Uint8Array.fromHex(item.signature));
   for (const item of bls.sign) check(item);
   for (const item of bls.verify_negative) assert.throws(() => check(item), FormatError);
   for (const { member_public_keys, signers, message_hex, aggregate_signature } of certificates) {
     const keys = member_public_keys.filter((_, index) => signers.includes(index));
-    requireSignature(keys, fromHex(message_hex), fromHex(aggregate_signature));
-    assert.throws(() => requireSignature(keys.slice(1), fromHex(message_hex), fromHex(aggregate_signature)), FormatError);
+    requireSignature(keys, Uint8Array.fromHex(message_hex), Uint8Array.fromHex(aggregate_signature));
+    assert.throws(
+      () => requireSignature(keys.slice(1), Uint8Array.fromHex(message_hex), Uint8Array.fromHex(aggregate_signature)),
+      FormatError,
+    );
   }
 });
 

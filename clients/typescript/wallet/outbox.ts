@@ -1,7 +1,7 @@
 // A signed transaction is saved before it is sent, and stays saved until the ledger has answered. Only those same bytes are ever sent
 // again, and the ledger applies them once. They are public, and contain no key.
 
-import { type Bytes, fromBase64, toBase64, toHex } from '../src/encoding/bytes.ts';
+import type { Bytes } from '../src/encoding/bytes.ts';
 import * as json from '../src/encoding/json.ts';
 import type { Gateway } from '../src/gateway/gateway.ts';
 import type { Action } from './actions.ts';
@@ -28,8 +28,8 @@ export function send(
   action: Action,
   onSilence: () => void,
 ): Promise<Outcome> {
-  const name = PREFIX + toHex(signed.digest);
-  const text = JSON.stringify({ bytes: toBase64(signed.bytes), done: action.done, isVote: action.isVote ?? false });
+  const name = PREFIX + signed.digest.toHex();
+  const text = JSON.stringify({ bytes: signed.bytes.toBase64(), done: action.done, isVote: action.isVote ?? false });
   localStorage.setItem(name, text);
   return deliver(gateway, name, text, onSilence);
 }
@@ -58,7 +58,7 @@ async function deliver(gateway: Gateway, name: string, text: string, onSilence: 
 /** Only the ledger's own answer settles a transaction. Any other error may come from a proxy, after the ledger has applied it. */
 async function tryToSend(gateway: Gateway, { bytes, done, isVote }: ReturnType<typeof entry>): Promise<Outcome | undefined> {
   try {
-    return judge(await post(gateway, 'transactions', fromBase64(bytes)), done, isVote);
+    return judge(await post(gateway, 'transactions', Uint8Array.fromBase64(bytes)), done, isVote);
   } catch (error) {
     const reason = findLedgerReason(error);
     if (reason === undefined) return undefined;

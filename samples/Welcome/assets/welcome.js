@@ -6,9 +6,8 @@ const summary = document.getElementById('summary');
 /** A label is the collection's id in base 36. */
 function idOf(label) {
   const number = [...label].reduce((sum, digit) => sum * 36n + BigInt(Number.parseInt(digit, 36)), 0n);
-  const bytes = Array.from({ length: 32 }, (_, index) => Number((number >> BigInt(8 * (31 - index))) & 255n));
-  const base64 = btoa(String.fromCharCode(...bytes));
-  return base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  const bytes = Uint8Array.from({ length: 32 }, (_, index) => Number((number >> BigInt(8 * (31 - index))) & 255n));
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 /** With --site, the label names a site instead, and nothing is shown. */

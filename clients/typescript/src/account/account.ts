@@ -1,5 +1,5 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
-import { concat, randomBytes, toBase64 } from '../encoding/bytes.ts';
+import { concat, randomBytes } from '../encoding/bytes.ts';
 import { addressOf, ED25519 } from '../ledger/ids.ts';
 import type { Signer } from '../options.ts';
 import { parseSeed } from './key-file.ts';
@@ -34,7 +34,7 @@ export class WalrusAccount implements Signer {
 
   /** The text of its key file. Whoever has it controls the account. */
   export(): string {
-    return toBase64(concat([Uint8Array.of(ED25519), this.#seed]));
+    return concat([Uint8Array.of(ED25519), this.#seed]).toBase64();
   }
 
   getKeyScheme(): string {

@@ -1,4 +1,3 @@
-import { fromBase64 } from '../encoding/bytes.ts';
 import { ED25519 } from '../ledger/ids.ts';
 
 const SUI_PREFIX = 'suiprivkey';
@@ -9,7 +8,7 @@ const CHECKSUM_LETTERS = 6;
 /** The secret seed in a key file's text. An error never quotes the text. */
 export function parseSeed(keyFile: string): Uint8Array {
   const text = keyFile.trim();
-  const bytes = /^[A-Za-z0-9+/]{44}$/.test(text) ? fromBase64(text) : fromSuiKey(text.toLowerCase());
+  const bytes = /^[A-Za-z0-9+/]{44}$/.test(text) ? Uint8Array.fromBase64(text) : fromSuiKey(text.toLowerCase());
   if (bytes[0] !== ED25519) throw new TypeError('Invalid key: the ledger accepts only Ed25519 keys.');
   return bytes.subarray(1);
 }

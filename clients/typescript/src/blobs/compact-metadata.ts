@@ -3,7 +3,6 @@
 
 import { batches, itemAt } from '../arrays.ts';
 import { BcsReader } from '../encoding/bcs-reader.ts';
-import { toHex } from '../encoding/bytes.ts';
 import { ledgerHash } from '../encoding/hashes.ts';
 import { toBlobId } from '../encoding/ids.ts';
 import { demand } from '../errors.ts';
@@ -48,7 +47,7 @@ export function parseCompactMetadata(response: Uint8Array, blobId: string, shard
     demand(columnRoots.length === shards && rowHashes.length === rows, `it does not fit a network of ${shards} shards`);
     // Reject metadata that ends with NO_SIBLING. That value is the Merkle tree's padding, so appending it can leave the root unchanged. A
     // dishonest gateway could append it and claim one more shard, so that the second row passes as the first.
-    demand(toHex(itemAt(rowHashes, rows - 1)) !== toHex(NO_SIBLING), 'its last row has no hash');
+    demand(itemAt(rowHashes, rows - 1).toHex() !== NO_SIBLING.toHex(), 'its last row has no hash');
     demand(toBlobId(ledgerHash(typeAndSize, rootOf([...columnRoots, ...rowHashes]))) === blobId, 'it does not hash to the blob id');
     return { size, symbolSize, rowSize, columnRoots, rowHashes };
   });
@@ -66,12 +65,12 @@ export function matchesContent(metadata: CompactMetadata, content: Uint8Array): 
   const { size, symbolSize, rowSize, columnRoots, rowHashes } = metadata;
   if (content.length !== size) return false;
   const rows = rowHashes.map((_, index) => leavesOf(metadata, content.subarray(index * rowSize, (index + 1) * rowSize)));
-  const matchesColumn = (root: Uint8Array, column: number) => toHex(rootOf(rows.map((row) => itemAt(row, column)))) === toHex(root);
+  const matchesColumn = (root: Uint8Array, column: number) => rootOf(rows.map((row) => itemAt(row, column))).toHex() === root.toHex();
   return rows.every((row, index) => matchesLeaves(metadata, index, row)) && columnRoots.slice(0, rowSize / symbolSize).every(matchesColumn);
 }
 
 function matchesLeaves({ rowHashes }: CompactMetadata, index: number, leaves: readonly Uint8Array[]): boolean {
-  return toHex(ledgerHash(LEAF, ...leaves)) === toHex(itemAt(rowHashes, index));
+  return ledgerHash(LEAF, ...leaves).toHex() === itemAt(rowHashes, index).toHex();
 }
 
 /** Hashes each symbol of a row. The last row may be short, and is then padded with zeros. */

@@ -17,7 +17,7 @@ export function fileHeaders(name: string | undefined, contentType: string | unde
 
 function fileNameParameter(name: string): string {
   if (name.length > MAX_LENGTH) throw new RangeError(`A name has at most ${MAX_LENGTH} characters, not ${name.length}.`);
-  if (/\p{Cs}/u.test(name)) throw new TypeError(`Invalid name ${JSON.stringify(name)}: it is not well-formed Unicode.`);
+  if (!name.isWellFormed()) throw new TypeError(`Invalid name ${JSON.stringify(name)}: it is not well-formed Unicode.`);
   if (!/[^ -~]|["\\%?]/.test(name)) return `filename="${name}"`;
   const escaped = encodeURIComponent(name).replace(/['()*]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
   return `filename*=UTF-8''${escaped}`;

@@ -1,4 +1,4 @@
-import { randomBytes, toHex, utf8 } from '../encoding/bytes.ts';
+import { randomBytes, utf8 } from '../encoding/bytes.ts';
 import { sha256Of } from '../encoding/hashes.ts';
 import { encryptedSize } from '../encryption/format.ts';
 import { afterPayment, WalrusError } from '../errors.ts';
@@ -42,7 +42,7 @@ export interface WalrusBlob {
 }
 
 export function randomKey(): string {
-  return toHex(randomBytes(16));
+  return randomBytes(16).toHex();
 }
 
 export function requireEncoding(encoding: BlobEncoding | undefined): void {

@@ -1,5 +1,5 @@
 import { sha256 } from '@noble/hashes/sha2.js';
-import { type Bytes, toHex } from '../encoding/bytes.ts';
+import type { Bytes } from '../encoding/bytes.ts';
 import { demand, WalrusError } from '../errors.ts';
 import type { CallOptions, ReadOptions } from '../options.ts';
 import { collect, openStream, type Range, rangeOf } from '../streams.ts';
@@ -62,7 +62,7 @@ export class WalrusCollection {
       const bytes = await this.#manifest.readChunk(chunk, signal);
       whole?.update(bytes);
       if (whole && position === file.size) {
-        this.#manifest.check(() => demand(toHex(whole.digest()) === file.sha256, `${JSON.stringify(path)} does not have its SHA-256`));
+        this.#manifest.check(() => demand(whole.digest().toHex() === file.sha256, `${JSON.stringify(path)} does not have its SHA-256`));
       }
       yield bytes.subarray(from, to);
     }

@@ -19,7 +19,7 @@ export function isOfCollection(copy: OwnedCopy): boolean {
 }
 
 export function lastToEnd(copies: readonly OwnedCopy[]): OwnedCopy | undefined {
-  return [...copies].sort((a, b) => b.endEpoch - a.endEpoch)[0];
+  return copies.toSorted((a, b) => b.endEpoch - a.endEpoch)[0];
 }
 
 /** The account's copy that would be extended. */

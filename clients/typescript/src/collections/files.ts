@@ -4,7 +4,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { mapConcurrently, sum } from '../arrays.ts';
 import { type Content, changedError, type Source, sourceOf } from '../blobs/content.ts';
 import { findType } from '../blobs/file-types.ts';
-import { type Bytes, toHex } from '../encoding/bytes.ts';
+import type { Bytes } from '../encoding/bytes.ts';
 import { sha256Of } from '../encoding/hashes.ts';
 import type { CollectionEntry } from './page.ts';
 import { comparePaths, findPathFault, isContentType } from './paths.ts';
@@ -101,7 +101,7 @@ async function hashFile(file: InputFile, chunkSize: number, onChunk: (length: nu
     else onlyChunk = bytes;
     onChunk(bytes.length);
   }
-  const hash = whole ? toHex(whole.digest()) : (pieces[0]?.sha256 ?? (await sha256Of(onlyChunk)));
+  const hash = whole ? whole.digest().toHex() : (pieces[0]?.sha256 ?? (await sha256Of(onlyChunk)));
   return { path, contentType: file.contentType ?? guessType(path, onlyChunk), size: source.size, sha256: hash, pieces };
 }
 

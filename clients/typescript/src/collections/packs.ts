@@ -1,5 +1,5 @@
 import { mapConcurrently, sum } from '../arrays.ts';
-import { type Bytes, concat, fromHex } from '../encoding/bytes.ts';
+import { type Bytes, concat } from '../encoding/bytes.ts';
 import { sha256Of } from '../encoding/hashes.ts';
 import type { Piece } from './files.ts';
 
@@ -31,7 +31,7 @@ export function splitIntoPacks(pieces: readonly Piece[], packSize: number): Piec
 
 export async function packOf(pieces: readonly Piece[]): Promise<Pack> {
   return {
-    digest: await sha256Of(concat(pieces.map((piece) => fromHex(piece.sha256)))),
+    digest: await sha256Of(concat(pieces.map((piece) => Uint8Array.fromHex(piece.sha256)))),
     size: sum(pieces, (piece) => piece.length),
     read: async () => concat(await mapConcurrently(pieces, PIECES_AT_ONCE, (piece) => piece.read())),
   };

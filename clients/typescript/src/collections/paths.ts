@@ -4,7 +4,7 @@ const MAX_PATH_BYTES = 1024;
 
 /** Why a path cannot be in a collection, if so (collections 1). */
 export function findPathFault(path: string): string | undefined {
-  if (/\p{Cs}/u.test(path)) return 'it is not well-formed Unicode';
+  if (!path.isWellFormed()) return 'it is not well-formed Unicode';
   if (/[^ -~\u0080-\uffff]/.test(path)) return 'it has a control character';
   if (path.length > MAX_PATH_BYTES / 3 && utf8(path).length > MAX_PATH_BYTES) return `it has more than ${MAX_PATH_BYTES} bytes`;
   if (/(^|\/)\.{0,2}(\/|$)/.test(path)) return "a name in it is empty, '.' or '..'";

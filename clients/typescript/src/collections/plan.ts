@@ -1,7 +1,6 @@
 // What a publication does before it pays. It loads on first use, so that it adds nothing to a page that only reads.
 
 import { maxBlobSize } from '../blobs/geometry.ts';
-import { fromHex } from '../encoding/bytes.ts';
 import { toBlobId } from '../encoding/ids.ts';
 import { WalrusError } from '../errors.ts';
 import { getInfo, getLimits, requireSupport } from '../ledger/queries.ts';
@@ -34,7 +33,7 @@ export async function plan(network: Network, inputs: readonly InputFile[], term:
   // A layout with digests in place of blob ids gives the sizes.
   const { root, bytes } = await layOut(hashed, blobSize, earlier, async (packs) => {
     for (const pack of packs) requireWithin(pack.size, accepted, '--max-body-size');
-    return packs.map((pack) => toBlobId(fromHex(pack.digest)));
+    return packs.map((pack) => toBlobId(Uint8Array.fromHex(pack.digest)));
   });
   requireWithin(bytes.length, accepted, '--max-body-size');
   for (const { size } of [{ size: bytes.length }, ...root.blobs.values()]) requireWithin(size, served, '--max-blob-size');

@@ -56,7 +56,7 @@ function isHalfCovered({ chunks, size }: UsedPack): boolean {
 /** Whether the chunks make up the whole pack, without a gap or an overlap. */
 function isCoveredExactly({ chunks, size }: UsedPack): boolean {
   let end = 0;
-  for (const chunk of [...chunks].sort((a, b) => a.offset - b.offset)) {
+  for (const chunk of chunks.toSorted((a, b) => a.offset - b.offset)) {
     if (chunk.offset !== end) return false;
     end += chunk.length;
   }

@@ -1,6 +1,5 @@
 import { itemAt } from '../arrays.ts';
 import { demand, FormatError } from '../errors.ts';
-import { toHex } from './bytes.ts';
 import { toBlobId, toObjectId } from './ids.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -91,7 +90,7 @@ export class BcsReader {
 
   /** 32 bytes in hex. */
   hash(): string {
-    return toHex(this.fixed(32));
+    return this.fixed(32).toHex();
   }
 
   blobId(): string {

@@ -1,4 +1,4 @@
-import { type Bytes, fromHex, utf8 } from './bytes.ts';
+import { type Bytes, utf8 } from './bytes.ts';
 import { fromBlobId, fromObjectId } from './ids.ts';
 
 /** Writes BCS. A number that does not fit its type is refused, not cut. */
@@ -50,7 +50,7 @@ export class BcsWriter {
   }
 
   hash(hex: string): this {
-    return this.fixed(fromHex(hex));
+    return this.fixed(Uint8Array.fromHex(hex));
   }
 
   blobId(id: string): this {

@@ -1,7 +1,5 @@
 import { sum } from '../arrays.ts';
 
-export { bytesToHex as toHex, hexToBytes as fromHex } from '@noble/hashes/utils.js';
-
 export type Bytes = Uint8Array<ArrayBuffer>;
 
 const encoder = new TextEncoder();
@@ -23,14 +21,6 @@ export function concat(parts: readonly Uint8Array[]): Bytes {
 /** The same bytes in a form that `fetch` and Web Crypto accept: they refuse shared memory. */
 export function unshared(bytes: Uint8Array): Bytes {
   return bytes.buffer instanceof ArrayBuffer ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length) : new Uint8Array(bytes);
-}
-
-export function toBase64(bytes: Uint8Array): string {
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
-}
-
-export function fromBase64(text: string): Bytes {
-  return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }
 
 export function randomBytes(length: number): Bytes {

@@ -1,4 +1,4 @@
-import { type Bytes, fromBase64, fromHex, toBase64, toHex } from './bytes.ts';
+import type { Bytes } from './bytes.ts';
 
 // The last character carries two bits of padding, which must be zero.
 const BLOB_ID = /^[\w-]{42}[AEIMQUYcgkosw048]$/;
@@ -29,19 +29,19 @@ export function requireObjectId(text: string): string {
 }
 
 export function toBlobId(bytes: Uint8Array): string {
-  return toBase64(bytes).replaceAll('+', '-').replaceAll('/', '_').replace('=', '');
+  return bytes.toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 export function fromBlobId(id: string): Bytes {
-  return fromBase64(id.replaceAll('-', '+').replaceAll('_', '/'));
+  return Uint8Array.fromBase64(id, { alphabet: 'base64url' });
 }
 
 export function toObjectId(bytes: Uint8Array): string {
-  return `0x${toHex(bytes)}`;
+  return `0x${bytes.toHex()}`;
 }
 
 export function fromObjectId(id: string): Uint8Array {
-  return fromHex(id.slice(2));
+  return Uint8Array.fromHex(id.slice(2));
 }
 
 const BASE64URL = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';

@@ -10,8 +10,7 @@ export function decodeText(bytes: Uint8Array): string {
 export function decodeAny(bytes: Uint8Array): string {
   if (isUnicode(bytes)) return decodeText(bytes);
   const unmarked = startsWith(bytes, 0xef, 0xbb, 0xbf) ? bytes.subarray(3) : bytes;
-  // Without `stream`, some versions of Node decode Latin-1 instead.
-  return new TextDecoder('windows-1252').decode(unmarked, { stream: true });
+  return new TextDecoder('windows-1252').decode(unmarked);
 }
 
 export function isUnicode(bytes: Uint8Array): boolean {

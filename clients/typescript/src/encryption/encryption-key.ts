@@ -1,5 +1,5 @@
 import type { Source } from '../blobs/content.ts';
-import { type Bytes, randomBytes, toHex } from '../encoding/bytes.ts';
+import { type Bytes, randomBytes } from '../encoding/bytes.ts';
 import type { Range, StoredBlob } from '../streams.ts';
 import { decrypt } from './decrypt.ts';
 import { encrypt } from './encrypt.ts';
@@ -49,6 +49,6 @@ export class EncryptionKey {
 
   /** @internal Distinguishes this key's uploads in a journal, and keeps the journal from revealing a hash of the plaintext. */
   async getJournalSecret(): Promise<string> {
-    return toHex(await derive(this.#key, new Uint8Array(), 'journal'));
+    return (await derive(this.#key, new Uint8Array(), 'journal')).toHex();
   }
 }

@@ -1,4 +1,4 @@
-import { type Bytes, fromBase64, fromHex } from '../encoding/bytes.ts';
+import type { Bytes } from '../encoding/bytes.ts';
 import { KEY_SIZE } from './format.ts';
 
 const HEX = /^(?:0x)?([0-9a-fA-F]{64})$/;
@@ -9,10 +9,10 @@ const BASE64 = /^[\w+/-]{42}[AEIMQUYcgkosw048]=$/;
 export function parseKeyText(text: string): Bytes | undefined {
   const joined = text.replace(/\s/g, '');
   const hex = HEX.exec(joined)?.[1];
-  if (hex) return fromHex(hex);
+  if (hex) return Uint8Array.fromHex(hex);
   // Unpadded Base64 must not contain white space, so that a passphrase of several words is not mistaken for a key.
   const padded = joined.endsWith('=') ? joined : `${text.trim()}=`;
-  return BASE64.test(padded) ? fromBase64(padded.replaceAll('-', '+').replaceAll('_', '/')) : undefined;
+  return BASE64.test(padded) ? Uint8Array.fromBase64(padded.replaceAll('-', '+').replaceAll('_', '/')) : undefined;
 }
 
 /** Parses the content of a key file, which is either the raw key or text that `parseKeyText` accepts. */

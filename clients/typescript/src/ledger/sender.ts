@@ -1,6 +1,6 @@
 import { batches } from '../arrays.ts';
 import { BcsReader } from '../encoding/bcs-reader.ts';
-import { type Bytes, toHex } from '../encoding/bytes.ts';
+import type { Bytes } from '../encoding/bytes.ts';
 import { demand, parsing, WalrusError } from '../errors.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import type { Signer, WalrusClientOptions } from '../options.ts';
@@ -120,6 +120,6 @@ export class Sender {
 
 function readOutcome(effects: Uint8Array, digest: Uint8Array): { height: number; reason: string | undefined } {
   const reader = new BcsReader(effects);
-  demand(reader.hash() === toHex(digest), 'it is about another transaction');
+  demand(reader.hash() === digest.toHex(), 'it is about another transaction');
   return { height: reader.u53(), reason: reader.option(() => reader.string()) };
 }

@@ -49,12 +49,8 @@ function parseRule(line: string): Rule[] {
 
 function toExpression(name: string): string {
   return name.replace(TOKEN, (token, escaped?: string, negation?: string, letters?: string) => {
-    if (letters !== undefined) return `(?!/)[${negation ? '^' : ''}${letters.replace(/[^-]/gsu, literal)}]`;
+    if (letters !== undefined) return `(?!/)[${negation ? '^' : ''}${letters.replace(/[^-]/gsu, RegExp.escape)}]`;
     if (token === '*') return '[^/]*';
-    return token === '?' ? '[^/]' : literal(escaped ?? token);
+    return token === '?' ? '[^/]' : RegExp.escape(escaped ?? token);
   });
-}
-
-function literal(letter: string): string {
-  return `\\u{${letter.codePointAt(0)?.toString(16)}}`;
 }

@@ -1,6 +1,6 @@
 import type { BcsReader } from '../encoding/bcs-reader.ts';
 import { BcsWriter } from '../encoding/bcs-writer.ts';
-import { toHex, utf8 } from '../encoding/bytes.ts';
+import { utf8 } from '../encoding/bytes.ts';
 import { ledgerHash } from '../encoding/hashes.ts';
 import { demand } from '../errors.ts';
 import { type Certificate, type Committee, hashOfMembers, readCertificate, requireQuorum, requireSignature } from './committee.ts';
@@ -23,7 +23,7 @@ export interface Checkpoint {
 
 export function readCheckpoint(reader: BcsReader): Checkpoint {
   const [header, bytes] = reader.withBytes(() => readHeader(reader));
-  return { ...header, headerHash: toHex(ledgerHash(utf8('walrus-cloud/header/1'), bytes)), certificate: readCertificate(reader) };
+  return { ...header, headerHash: ledgerHash(utf8('walrus-cloud/header/1'), bytes).toHex(), certificate: readCertificate(reader) };
 }
 
 /** Step 4 of ledger format 5. */
@@ -35,7 +35,7 @@ export function requireCheckpoint(checkpoint: Checkpoint, networkId: string, com
     `block ${height} names another committee than that of epoch ${committee.epoch}`,
   );
   const message = new BcsWriter().fixed(CHECKPOINT_INTENT).u32(epoch).u64(height).hash(checkpoint.headerHash).toBytes();
-  demand(toHex(certificate.message) === toHex(message), `the certificate is not for block ${height} with this header`);
+  demand(certificate.message.toHex() === message.toHex(), `the certificate is not for block ${height} with this header`);
   const keys = requireQuorum(committee.members, certificate.bitmap).map((member) => member.key);
   requireSignature(keys, message, certificate.signature);
 }

@@ -2,7 +2,6 @@ import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { sum } from '../arrays.ts';
 import type { BcsReader } from '../encoding/bcs-reader.ts';
 import { BcsWriter } from '../encoding/bcs-writer.ts';
-import { fromHex, toHex } from '../encoding/bytes.ts';
 import { ledgerHash } from '../encoding/hashes.ts';
 import { demand, FormatError } from '../errors.ts';
 
@@ -32,7 +31,7 @@ const bls = bls12_381.longSignatures;
 const points = new Map<string, ReturnType<typeof bls12_381.G1.Point.fromBytes>>();
 
 export function readMembers(reader: BcsReader): Member[] {
-  return reader.vector(() => ({ nodeId: reader.objectId(), key: toHex(reader.fixed(48)), weight: reader.u16() }));
+  return reader.vector(() => ({ nodeId: reader.objectId(), key: reader.fixed(48).toHex(), weight: reader.u16() }));
 }
 
 export function readCertificate(reader: BcsReader): Certificate {
@@ -41,8 +40,8 @@ export function readCertificate(reader: BcsReader): Certificate {
 
 export function hashOfMembers(members: readonly Member[]): string {
   const writer = new BcsWriter();
-  writer.vector(members, ({ nodeId, key, weight }) => writer.objectId(nodeId).fixed(fromHex(key)).u16(weight));
-  return toHex(ledgerHash(writer.toBytes()));
+  writer.vector(members, ({ nodeId, key, weight }) => writer.objectId(nodeId).fixed(Uint8Array.fromHex(key)).u16(weight));
+  return ledgerHash(writer.toBytes()).toHex();
 }
 
 /** The members that a bitmap names, which must be a quorum (data plane 8.3). */

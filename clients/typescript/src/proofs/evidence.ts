@@ -1,6 +1,5 @@
 import { itemAt } from '../arrays.ts';
 import type { BcsReader } from '../encoding/bcs-reader.ts';
-import { toHex } from '../encoding/bytes.ts';
 import { ledgerHash } from '../encoding/hashes.ts';
 import { demand } from '../errors.ts';
 
@@ -27,10 +26,10 @@ export function requireEvidence({ key, value, siblings, leaf }: Evidence, root: 
     (node, sibling, depth) => (bitOf(key, depth) ? ledgerHash(INNER, sibling, node) : ledgerHash(INNER, node, sibling)),
     end,
   );
-  demand(toHex(top) === root, "its path does not lead to the block's root");
-  const isOwnLeaf = leaf !== undefined && toHex(leaf.key) === toHex(key);
+  demand(top.toHex() === root, "its path does not lead to the block's root");
+  const isOwnLeaf = leaf !== undefined && leaf.key.toHex() === key.toHex();
   if (value) {
-    demand(isOwnLeaf && toHex(leaf.valueHash) === value.hash, "its path does not end in the blob's entry");
+    demand(isOwnLeaf && leaf.valueHash.toHex() === value.hash, "its path does not end in the blob's entry");
   } else if (leaf) {
     // Another leaf shows that a key is absent only if the key would lie in that leaf's subtree.
     const sharesPath = siblings.every((_, depth) => bitOf(leaf.key, depth) === bitOf(key, depth));
@@ -44,7 +43,7 @@ function readValue(reader: BcsReader) {
     permanentEnd: reader.option(() => reader.u32()),
     deletable: new Map(reader.vector(() => [reader.objectId(), reader.u32()] as const)),
   }));
-  return { ...value, hash: toHex(ledgerHash(bytes)) };
+  return { ...value, hash: ledgerHash(bytes).toHex() };
 }
 
 function bitOf(key: Uint8Array, depth: number): boolean {

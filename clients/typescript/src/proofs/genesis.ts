@@ -1,7 +1,7 @@
 import { itemAt } from '../arrays.ts';
 import { MAX_SHARDS, MIN_SHARDS } from '../blobs/geometry.ts';
 import { BcsReader } from '../encoding/bcs-reader.ts';
-import { fromBase64, toHex, utf8 } from '../encoding/bytes.ts';
+import { utf8 } from '../encoding/bytes.ts';
 import { ledgerHash } from '../encoding/hashes.ts';
 import { toObjectId } from '../encoding/ids.ts';
 import * as json from '../encoding/json.ts';
@@ -48,7 +48,7 @@ function binaryOf(file: Uint8Array | string): Uint8Array {
   if (typeof file !== 'string' && !/^\s*\{\s*"/.test(text)) return file;
   const { genesis } = json.parse(text, json.record({ genesis: json.text }));
   demand(genesis.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(genesis), 'genesis is not base64');
-  return fromBase64(genesis);
+  return Uint8Array.fromBase64(genesis);
 }
 
 /** Ledger format 7. Fields that do not decide the first committee are passed over. */
@@ -72,7 +72,7 @@ function readGenesis(reader: BcsReader) {
 function readNode(reader: BcsReader) {
   reader.string(); // name
   reader.fixed(32); // account
-  const key = toHex(reader.fixed(48));
+  const key = reader.fixed(48).toHex();
   reader.fixed(96); // proof of possession
   reader.bytes(); // network key
   reader.string(); // URL

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Ed25519Keypair } from '@mysten/sui/keypairs/ed25519';
 import { concat } from '../../src/encoding/bytes.ts';
 import { WalrusAccount } from '../../src/index.ts';
-import { assertBytes, failure, textOf, toArray } from '../support/checks.ts';
+import { assertBytes, failure, textOf } from '../support/checks.ts';
 import { Random } from '../support/random.ts';
 import type { TestServer } from '../support/server.ts';
 
@@ -35,7 +35,7 @@ export function blobTests(server: TestServer): void {
       assertBytes(await walrus.read(blob.blobId, { trustGateway }), bytes);
       assertBytes(await walrus.read(blob.blobId, { trustGateway, offset: 99_990, length: 50 }), bytes.subarray(99_990));
       assertBytes(await walrus.read(blob.blobId, { trustGateway, offset: 100_000 }), new Uint8Array());
-      assertBytes(concat(await toArray(await walrus.openRead(blob.blobId, { trustGateway, offset: 5 }))), bytes.subarray(5));
+      assertBytes(concat(await Array.fromAsync(await walrus.openRead(blob.blobId, { trustGateway, offset: 5 }))), bytes.subarray(5));
     }
   });
 

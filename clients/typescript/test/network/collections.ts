@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ROOT_TYPE } from '../../src/collections/copies.ts';
 import { MAGIC } from '../../src/collections/root.ts';
 import type { PublishProgress } from '../../src/index.ts';
-import { assertBytes, failure, textOf, toArray } from '../support/checks.ts';
+import { assertBytes, failure, textOf } from '../support/checks.ts';
 import { Random } from '../support/random.ts';
 import type { TestServer } from '../support/server.ts';
 
@@ -32,7 +32,7 @@ export function collectionTests(server: TestServer): void {
     assert.deepEqual(progress.at(-1), { phase: 'storing', bytes: published.sentBytes, totalBytes: published.sentBytes });
 
     const collection = await walrus.collections.open(published.collectionId);
-    assert.equal((await toArray(collection.list())).length, 6);
+    assert.equal((await Array.fromAsync(collection.list())).length, 6);
     for (const [path, text] of Object.entries(files)) {
       assert.equal(textOf(await collection.read(path)), text);
       assert.equal(

@@ -5,7 +5,7 @@ import { layOut } from '../../src/collections/layout.ts';
 import { WalrusClient } from '../../src/index.ts';
 import { readFolder } from '../../src/node.ts';
 import { computeBlobId } from '../../src/proofs.ts';
-import { assertBytes, failure, textOf, toArray } from '../support/checks.ts';
+import { assertBytes, failure, textOf } from '../support/checks.ts';
 import { Random } from '../support/random.ts';
 import { temporaryFolder } from '../support/repository.ts';
 import { SHARDS, type TestServer } from '../support/server.ts';
@@ -33,7 +33,7 @@ export function publishingTests(server: TestServer): void {
         await assert.rejects(publishing, new RegExp(expected.refusal));
         return assert.equal(await server.countBlobs(walrus), 0);
       }
-      const listed = await toArray((await walrus.collections.open((await publishing).collectionId)).list());
+      const listed = await Array.fromAsync((await walrus.collections.open((await publishing).collectionId)).list());
       assert.deepEqual({ published: listed.map((file) => file.path), warnings }, expected);
     });
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { WalrusClient } from '../../src/index.ts';
-import { failure, toArray } from '../support/checks.ts';
+import { failure } from '../support/checks.ts';
 import type { TestServer } from '../support/server.ts';
 
 const YEAR = 365 * 86_400_000;
@@ -30,7 +30,7 @@ export function siteTests(server: TestServer): void {
 
     const restored = await walrus.sites.rollBack(site.siteId);
     assert.equal(await shown(), 'one');
-    assert.deepEqual(await toArray(walrus.sites.list()), [restored]);
+    assert.deepEqual(await Array.fromAsync(walrus.sites.list()), [restored]);
     await failure(walrus.collections.delete(one), 'Refused', /The site my-docs shows/);
     await walrus.sites.delete(site.siteId);
     await failure(walrus.sites.get(site.siteId), 'NotFound');

@@ -31,9 +31,3 @@ export function flipped(bytes: Uint8Array, index: number): Uint8Array<ArrayBuffe
   copy[index] = (bytes[index] ?? assert.fail(`There is no byte ${index}.`)) ^ 1;
   return copy;
 }
-
-export async function toArray<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const all: T[] = [];
-  for await (const item of items) all.push(item);
-  return all;
-}

@@ -2,14 +2,11 @@
 import { bytesToHex, type Hex, hexToBytes } from 'viem';
 
 export function toText(id: Hex): string {
-  return btoa(String.fromCharCode(...hexToBytes(id)))
-    .replaceAll('+', '-')
-    .replaceAll('/', '_')
-    .replace('=', '');
+  return hexToBytes(id).toBase64({ alphabet: 'base64url', omitPadding: true });
 }
 
 export function fromText(text: string): Hex {
-  return bytesToHex(Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (letter) => letter.charCodeAt(0)));
+  return bytesToHex(Uint8Array.fromBase64(text, { alphabet: 'base64url' }));
 }
 
 /** The id that a network with this many shards gives to a file. The encoder would block the page, so it runs in a worker. */

@@ -4,8 +4,6 @@ import type { InputFile } from '../files.ts';
 
 const BLOCK_SIZE = 64 << 10;
 
-type Decompressor = ReadableWritablePair<Bytes, Bytes>;
-
 /** A gateway sends `app.js.gz` in place of `app.js`, so a stale one hides an update. */
 export async function checkCompressed(file: InputFile, byPath: ReadonlyMap<string, InputFile>): Promise<string | undefined> {
   const plain = /\.(gz|br)$/.test(file.path) && byPath.get(file.path.slice(0, -3));
@@ -16,12 +14,10 @@ export async function checkCompressed(file: InputFile, byPath: ReadonlyMap<strin
   return `'${file.path}' does not match '${plain.path}', but browsers get it instead. Rebuild or remove it.`;
 }
 
-/** An import of Node's modules would break bundles for browsers. */
-function findBrotli(): Decompressor | undefined {
-  const zlib = globalThis.process?.getBuiltinModule?.('node:zlib');
-  if (zlib) return globalThis.process.getBuiltinModule('node:stream').Duplex.toWeb(zlib.createBrotliDecompress()) as Decompressor;
+/** Not every browser has Brotli. */
+function findBrotli(): DecompressionStream | undefined {
   try {
-    return new DecompressionStream('brotli' as CompressionFormat);
+    return new DecompressionStream('brotli');
   } catch (error) {
     if (error instanceof TypeError) return undefined;
     throw error;

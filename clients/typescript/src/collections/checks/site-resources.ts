@@ -56,11 +56,7 @@ function toExpression(token: string): string {
   if (token === '**/') return '(.*/)?';
   if (token.startsWith('*')) return '.*';
   if (token === '?') return '.';
-  if (!/^\[.+\]$/su.test(token)) return literal(token);
+  if (!/^\[.+\]$/su.test(token)) return RegExp.escape(token);
   const isNegated = /^\[!.+\]$/su.test(token);
-  return `[${isNegated ? '^' : ''}${token.slice(isNegated ? 2 : 1, -1).replace(/[^-]/gsu, literal)}]`;
-}
-
-function literal(letter: string): string {
-  return `\\u{${letter.codePointAt(0)?.toString(16)}}`;
+  return `[${isNegated ? '^' : ''}${token.slice(isNegated ? 2 : 1, -1).replace(/[^-]/gsu, RegExp.escape)}]`;
 }
