@@ -6,8 +6,8 @@ namespace Walrus.Pack;
 /// <summary>Runs programs in a source checkout.</summary>
 internal sealed class Checkout(string root)
 {
-    /// <summary>The checkout that contains this program, which runs from <c>build/bin/Release/net10.0</c>.</summary>
-    public static Checkout Current { get; } = new(Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "..")));
+    /// <summary>The checkout that contains this program, which runs from <c>build/bin/Release</c>.</summary>
+    public static Checkout Current { get; } = new(Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..")));
 
     public bool IsClone => Path.Exists(PathOf(".git"));
 

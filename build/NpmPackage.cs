@@ -10,7 +10,7 @@ internal static class NpmPackage
     /// </summary>
     public static void Pack(Checkout checkout, string folder, string version, bool isRequired)
     {
-        const string Advice = "Install Node.js 20.19 or later, with npm: https://nodejs.org";
+        const string Advice = "Install Node.js 26 or later, with npm: https://nodejs.org";
         if (HasNpm())
             checkout.Node(checkout.PathOf("clients", "typescript", "scripts", "pack.js"), folder, version);
         else if (isRequired)

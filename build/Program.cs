@@ -3,7 +3,7 @@ using Walrus.Pack;
 
 Option<bool> release = new("--release")
 {
-    Description = "Builds a release: validated packages, archives that need no .NET, the Helm chart and checksums.",
+    Description = "Builds a release: packages, archives that need no .NET, the Helm chart and checksums.",
 };
 Option<bool> noBuild = new("--no-build") { Description = "Packs the existing Release build." };
 Option<DirectoryInfo> output = new("--output")
@@ -39,7 +39,7 @@ int Run(ParseResult options)
         Packages packages = new(checkout);
         if (!options.GetValue(noBuild))
             packages.Build();
-        packages.Pack(folder, version, platforms, baseline: isRelease ? Packages.PackBaseline(checkout) : null);
+        packages.Pack(folder, version, platforms);
         NpmPackage.Pack(checkout, folder, version, isRequired: isRelease);
         if (isRelease)
             new Release(checkout, folder, version).Write(platforms);

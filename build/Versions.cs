@@ -36,9 +36,7 @@ internal static class Versions
     {
         if (FindStaleCopies(checkout).ToArray() is [_, ..] stale)
             throw new PackException($"Directory.Build.props has version {Release}. Update these to match: {string.Join(", ", stale)}.");
-        if (!checkout.IsClone)
-            throw new PackException("A release needs a git clone: its packages are validated against an earlier commit.");
-        if (checkout.HasUncommittedChanges)
+        if (checkout.IsClone && checkout.HasUncommittedChanges)
             Console.Error.WriteLine("Warning: this release includes uncommitted changes. Do not publish it.");
     }
 

@@ -1,7 +1,7 @@
 # One S3 server on one volume. It does not survive the loss of that volume. See docs/run/containers.md.
 services:
   walrus:
-    image: walrus-server:1.6.0
+    image: walrus-server:2.0.0
     working_dir: /home/app
     command: [serve, ./objects, --s3-ignore-public-acls, --dashboard-url, "http://127.0.0.1:31416"]
     volumes: ["walrus:/home/app"]

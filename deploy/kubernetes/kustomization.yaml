@@ -12,7 +12,7 @@ resources:
 images:
   - name: walrus-server
     newName: walrus-server
-    newTag: 1.6.0
+    newTag: 2.0.0
 configMapGenerator:
   - name: genesis
     files:

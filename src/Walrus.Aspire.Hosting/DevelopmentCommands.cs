@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Aspire.Hosting.ApplicationModel;
 
 namespace Aspire.Hosting;

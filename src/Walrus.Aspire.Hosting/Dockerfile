@@ -1,4 +1,4 @@
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 # A new volume takes the owner of the folder that it is mounted on.
 RUN install -d -o 1654 -g 1654 /data
 COPY --chown=1654:1654 . /app

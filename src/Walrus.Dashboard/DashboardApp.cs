@@ -54,6 +54,7 @@ public static class DashboardApp
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
         if (options.SignIn is { } signIn)
             SignInGate.AddTo(services, process, signIn, options.GuardsMetrics);
+        services.AddCascadingAuthenticationState();
         services.AddRazorComponents().AddInteractiveServerComponents(static circuits =>
         {
             circuits.DisconnectedCircuitRetentionPeriod = Retention;

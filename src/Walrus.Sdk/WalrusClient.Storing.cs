@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Storing;
@@ -37,11 +36,8 @@ public sealed partial class WalrusClient
     /// <summary>Stores bytes.</summary>
     /// <inheritdoc cref="StoreAsync(Stream, StoreOptions?, CancellationToken)"/>
     public Task<WalrusBlob> StoreAsync(
-        ReadOnlyMemory<byte> content, StoreOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArraySegment<byte> bytes = MemoryMarshal.TryGetArray(content, out ArraySegment<byte> shared) ? shared : content.ToArray();
-        return StoreAsync(new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false), options, cancellationToken);
-    }
+        ReadOnlyMemory<byte> content, StoreOptions? options = null, CancellationToken cancellationToken = default) =>
+        StoreAsync(new ReadOnlyMemoryStream(content), options, cancellationToken);
 
     /// <summary>
     /// Stores a file with its name and a content type based on its extension. Both are public, so a client that encrypts omits them.

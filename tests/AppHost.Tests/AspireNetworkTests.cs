@@ -89,6 +89,6 @@ public sealed class AspireNetworkTests
     private static async Task<int> EpochAsync(AspireNetwork network)
     {
         string info = await network.Gateway.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative));
-        return JsonDocument.Parse(info).RootElement.GetProperty("epoch").GetInt32();
+        return JsonElement.Parse(info).GetProperty("epoch").GetInt32();
     }
 }

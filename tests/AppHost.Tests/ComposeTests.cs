@@ -112,12 +112,8 @@ public sealed class ComposeTests : IDisposable
 
     private async Task<(int ExitCode, string Output)> RunAsync(string[] command)
     {
-        using Process process = Process.Start(new ProcessStartInfo(
-            command[0], command[1..])
-        { WorkingDirectory = _folder.Path, RedirectStandardOutput = true, RedirectStandardError = true })!;
-        string[] output = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        return (process.ExitCode, string.Concat(output));
+        CommandRun run = await CommandRun.OfAsync(new ProcessStartInfo(command[0], command[1..]) { WorkingDirectory = _folder.Path });
+        return (run.ExitCode, run.Out + run.Error);
     }
 
     private Dictionary<string, string> ReadVariables() =>

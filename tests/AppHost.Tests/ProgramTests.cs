@@ -107,15 +107,7 @@ public sealed class ProgramTests
 
     private static async Task<(int ExitCode, string Errors)> RunAsync(params string[] arguments)
     {
-        ProcessStartInfo start = new("dotnet") { RedirectStandardError = true, RedirectStandardOutput = true };
-        start.ArgumentList.Add(typeof(Projects.AppHost).Assembly.Location);
-        foreach (string argument in arguments)
-            start.ArgumentList.Add(argument);
-        using Process process = Process.Start(start)!;
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        string errors = await process.StandardError.ReadToEndAsync();
-        await output;
-        await process.WaitForExitAsync();
-        return (process.ExitCode, errors.TrimEnd());
+        ProcessTextOutput run = await Process.RunAndCaptureTextAsync("dotnet", [typeof(Projects.AppHost).Assembly.Location, .. arguments]);
+        return (run.ExitStatus.ExitCode, run.StandardError.TrimEnd());
     }
 }

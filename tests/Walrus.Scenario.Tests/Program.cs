@@ -11,8 +11,8 @@ internal static class Program
 {
     public static Task<int> Main(string[] arguments)
     {
-        if (arguments is [DataRecorder.Verb, string server, string folder])
-            return new DataRecorder(Path.GetFullPath(server), folder).RunAsync();
+        if (arguments is [DataRecorder.Verb, string commit, string folder])
+            return DataRecorder.RunAsync(commit, folder);
         return ServerKillPoint.Asked() is { } point
             ? WalrusServer.RunAsync(arguments, builder => KillingServer.Arm(builder, point))
             : TestPlatformTestFramework.RunAsync(arguments, SelfRegisteredExtensions.AddSelfRegisteredExtensions);

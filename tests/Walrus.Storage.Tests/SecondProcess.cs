@@ -103,9 +103,7 @@ internal sealed class SecondProcess : IAsyncDisposable
         var start = new ProcessStartInfo(Environment.ProcessPath!);
         start.Environment[FolderVariable] = folder;
         start.Environment[ExitingVariable] = "1";
-        using Process process = Process.Start(start)!;
-        await process.WaitForExitAsync(cancellationToken);
-        return process.ExitCode;
+        return (await Process.RunAsync(start, cancellationToken)).ExitCode;
     }
 
     /// <summary>Reads the next line of output, or returns null if the process has exited.</summary>

@@ -27,7 +27,6 @@ internal static class OwnProcess
         ITestCase test = TestContext.Current.TestCase!;
         ProcessStartInfo start = new(Environment.ProcessPath!, ["--filter-method", $"{test.TestClassName}.{test.TestMethodName}"])
         {
-            RedirectStandardOutput = true,
             Environment = { [Variable] = "1" },
         };
         // Remove the test platform's variables, or the child process would connect to this process's test runner.
@@ -35,9 +34,7 @@ internal static class OwnProcess
         foreach (string name in inherited)
             start.Environment.Remove(name);
 
-        using Process process = Process.Start(start)!;
-        string output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, output);
+        CommandRun run = await CommandRun.OfAsync(start);
+        Assert.True(run.ExitCode == 0, run.Out + run.Error);
     }
 }

@@ -8,14 +8,7 @@ namespace Walrus.Support;
 /// <summary>System calls that .NET lacks, so that tests do not depend on the <c>kill</c> and <c>mv</c> programs.</summary>
 internal static class Posix
 {
-    private const int SigTerm = 15, SigCont = 18, SigStop = 19, NoSuchProcess = 3;
-
-    /// <summary>Sends SIGTERM, unless the process has ended.</summary>
-    public static void Terminate(int process)
-    {
-        if (Kill(process, SigTerm) != 0 && Marshal.GetLastPInvokeError() != NoSuchProcess)
-            throw new Win32Exception();
-    }
+    private const int SigCont = 18, SigStop = 19;
 
     /// <summary>Suspends or resumes a process, whose sockets stay open. This uses the signal numbers of Linux.</summary>
     public static void SetFrozen(int process, bool isFrozen)

@@ -1,3 +1,5 @@
+using System.Xml.Linq;
+
 namespace Walrus.Support;
 
 /// <summary>The checkout that these tests were built from.</summary>
@@ -16,6 +18,9 @@ internal static class Repository
         ];
 
     public static string Root { get; } = FindRoot();
+
+    /// <summary>The framework that Directory.Build.props sets for every project.</summary>
+    public static string TargetFramework => XElement.Parse(Read("Directory.Build.props")).Descendants("TargetFramework").Single().Value;
 
     /// <summary>C# files of the product, relative to the root.</summary>
     public static IReadOnlyList<string> ProductSources { get; } =

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Walrus.Support;
 
@@ -129,7 +130,7 @@ internal sealed class ServerProcessHandle : IAsyncDisposable
     /// <summary>Sends SIGTERM, waits for the server to drain and stop, and returns the exit code.</summary>
     public Task<int> TerminateAsync()
     {
-        Posix.Terminate(_process.Id);
+        _process.Signal(PosixSignal.SIGTERM);
         return WaitForExitAsync();
     }
 

@@ -52,21 +52,21 @@ fetch() {
     Anvil) from_lock_file contracts ;;
     Aspire) [ -x artifacts/aspire/aspire ] || dotnet tool install Aspire.Cli --version 13.6.5 --tool-path artifacts/aspire ;;
     Aspire17) [ -x artifacts/aspire-17/aspire ] || dotnet tool install Aspire.Cli --version 17.0.0 --tool-path artifacts/aspire-17 ;;
-    Azurite) from_npm azurite azurite@3.37.0 ;;
-    Chromium) from_npm axe axe-core@4.14.1 ;;
+    Azurite) from_npm azurite azurite@3.38.0 ;;
+    Chromium) from_npm axe axe-core@4.14.2 ;;
     Containers) fetch_lab ;;
     Datasets) from_conda_forge zarr-duckdb python python-duckdb 'zarr>=3' fsspec aiohttp requests ;;
     Emulators) [ -d artifacts/arm64 ] || fetch_arm64_libraries ;;
-    Hardhat) from_npm hardhat hardhat@2.29.1 ;;
+    Hardhat) from_npm hardhat hardhat@3.18.0 ;;
     Frameworks)
-      from_npm frameworks next@16.5.3 react@19.3.1 react-dom@19.3.1 astro@5.18.2 svelte@5.63.0 @sveltejs/kit@2.70.4 \
-        @sveltejs/adapter-static@3.0.11 @sveltejs/vite-plugin-svelte@6.2.4 vite@7.3.8
+      from_npm frameworks next@16.5.3 react@19.3.1 react-dom@19.3.1 astro@7.5.8 svelte@5.66.0 @sveltejs/kit@3.7.1 \
+        @sveltejs/adapter-static@4.0.2 @sveltejs/vite-plugin-svelte@7.5.0 vite@8.4.6
       ;;
     Helm) command -v helm >/dev/null || from_conda_forge helm helm kubernetes-helm ;;
     Kubernetes) from_conda_forge kubernetes kube-apiserver kubernetes-server kubernetes-client etcd ;;
     LatestS3Clients)
-      from_npm s3-sdks @aws-sdk/client-s3@3.1194.0 @aws-sdk/lib-storage@3.1193.0 @aws-sdk/s3-request-presigner@3.1184.0 minio@8.0.7 \
-        zod@4.6.7 @aws-lambda-powertools/parser@2.35.0
+      from_npm s3-sdks @aws-sdk/client-s3@3.1203.0 @aws-sdk/lib-storage@3.1203.0 @aws-sdk/s3-request-presigner@3.1203.0 minio@8.0.7 \
+        zod@4.7.4 @aws-lambda-powertools/parser@2.35.0
       from_conda_forge s3-clients tofu awscli boto3 rclone restic s5cmd minio-client s3cmd django django-storages opentofu
       # s3fs pins its own boto3.
       from_conda_forge s3-python python minio 's3fs>=2025' boto3
@@ -76,9 +76,9 @@ fetch() {
     # The tests that push the image have no route out, and its first build downloads the compiler.
     Registry) dotnet restore src/Walrus.Server/Image/Precompile.proj --use-current-runtime ;;
     Node) use_recent_node ;;
-    OpenIdProvider) from_npm oidc oidc-provider@8.8.1 ;;
+    OpenIdProvider) from_npm oidc oidc-provider@9.17.0 ;;
     TypeScript) from_lock_file clients/typescript ;;
-    Vite) from_npm vite vite@6.4.1 create-vite@6.5.0 ;;
+    Vite) from_npm vite vite@8.4.6 create-vite@9.4.2 ;;
   esac
 }
 
@@ -142,20 +142,20 @@ end_installation() {
   done
 }
 
-# The npm packages need Node 20.19, and Debian 12 has 18.
+# The npm packages need Node 26, and Debian 12 has 18.
 use_recent_node() {
-  if ! command -v npm >/dev/null || ! { echo v20.19.0; node --version 2>/dev/null || echo v0; } | sort --version-sort --check=quiet; then
-    from_conda_forge node node 'nodejs>=22'
+  if ! command -v npm >/dev/null || ! { echo v26.0.0; node --version 2>/dev/null || echo v0; } | sort --version-sort --check=quiet; then
+    from_conda_forge node node 'nodejs>=26'
     PATH=$PWD/artifacts/node/bin:$PATH
   fi
 }
 
-# from_npm FOLDER PACKAGE@VERSION...
+# from_npm FOLDER PACKAGE@VERSION...: unless these versions are there.
 from_npm() {
-  local last=${!#}
   use_recent_node
-  [ -e "artifacts/$1/node_modules/${last%@*}/package.json" ] ||
-    npm install --prefix "artifacts/$1" --no-save --no-package-lock --no-audit --no-fund --silent "${@:2}"
+  grep -qsxF "${*:2}" "artifacts/$1/installed" && return
+  npm install --prefix "artifacts/$1" --no-save --no-package-lock --no-audit --no-fund --silent "${@:2}"
+  echo "${*:2}" >"artifacts/$1/installed"
 }
 
 # from_lock_file FOLDER: what its package-lock.json lists.

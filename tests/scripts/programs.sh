@@ -83,7 +83,7 @@ rebuild() {
 }
 
 program_of() {
-  echo "tests/$1/bin/Release/net10.0/$1"
+  echo "tests/$1/bin/Release/$1"
 }
 
 # list_tests PROJECT FILTER...: the full names of the methods. Fails if there are none.

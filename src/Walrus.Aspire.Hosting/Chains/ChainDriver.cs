@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -117,15 +116,11 @@ internal sealed class ChainDriver(WalrusChainResource chain, ChainFiles files, s
         _problem = "The contracts are being deployed.";
         string[] arguments =
             [server, "deploy-for-development", GatewayUrl, ChainUrl, files.WriteKey("deployer", WalrusChainResource.DeployerKey)];
-        using Process process = Process.Start(
-            new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        using CancellationTokenRegistration stopping = cancellationToken.Register(process.Kill);
-        string[] printed = await Task.WhenAll(
-            process.StandardOutput.ReadToEndAsync(cancellationToken), process.StandardError.ReadToEndAsync(cancellationToken));
-        await process.WaitForExitAsync(cancellationToken);
-        string text = string.Concat(printed).Trim();
-        LoggerMessage.Define<string>(process.ExitCode == 0 ? LogLevel.Information : LogLevel.Error, default, "{Output}")(log, text, null);
-        return process.ExitCode == 0 ? "Waiting for the keeper." : $"The contracts could not be deployed: {text}";
+        ProcessTextOutput run = await Process.RunAndCaptureTextAsync("dotnet", arguments, cancellationToken);
+        bool isDeployed = run.ExitStatus.ExitCode == 0;
+        string text = (run.StandardOutput + run.StandardError).Trim();
+        LoggerMessage.Define<string>(isDeployed ? LogLevel.Information : LogLevel.Error, default, "{Output}")(log, text, null);
+        return isDeployed ? "Waiting for the keeper." : $"The contracts could not be deployed: {text}";
     }
 
     private async Task<JsonNode?> CallAsync(string method, object[] arguments, CancellationToken cancellationToken)

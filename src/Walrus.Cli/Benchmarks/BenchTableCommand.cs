@@ -90,7 +90,7 @@ internal sealed class ProcessBenchRunner : IBenchRunner
 {
     /// <inheritdoc/>
     public JsonElement Bench(string arguments, params string[] withoutInstructions) =>
-        JsonDocument.Parse(Run(["bench", .. arguments.Split(' '), "--json"], withoutInstructions)).RootElement;
+        JsonElement.Parse(Run(["bench", .. arguments.Split(' '), "--json"], withoutInstructions));
 
     /// <inheritdoc/>
     public double BlobIdMilliseconds(string file)

@@ -6,10 +6,8 @@ using Walrus.Core.Platforms;
 namespace Walrus.Cli.Development;
 
 /// <summary>A server process that runs until the command that started it exits.</summary>
-internal sealed partial class ServerRun : IDisposable
+internal sealed class ServerRun : IDisposable
 {
-    private const int Terminate = 15;
-
     private readonly Process _process;
 
     /// <summary>Starts the server. It shares this command's standard error.</summary>
@@ -42,20 +40,13 @@ internal sealed partial class ServerRun : IDisposable
     {
         if (OperatingSystem.IsWindows())
             _process.StandardInput.Close();
-        else if (!_process.HasExited)
-            _ = Kill(_process.Id, Terminate);
+        else
+            _process.Signal(PosixSignal.SIGTERM);
     }
 
     /// <summary>Waits for the server to exit, and returns its exit code.</summary>
-    public int Wait()
-    {
-        _process.WaitForExit();
-        return _process.ExitCode;
-    }
+    public int Wait() => _process.WaitForExitStatus().ExitCode;
 
     /// <inheritdoc/>
     public void Dispose() => _process.Dispose();
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int Kill(int process, int signal);
 }

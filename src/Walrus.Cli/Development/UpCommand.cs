@@ -102,15 +102,15 @@ internal static class DevelopmentServer
 
     /// <summary>
     /// Lists the folders to search: the CLI's folder, the tool package's server folder, and the server's build output that corresponds to
-    /// <c>src/Walrus.Cli/bin/Release/net10.0</c>.
+    /// <c>src/Walrus.Cli/bin/Release</c>.
     /// </summary>
     public static IEnumerable<string> Folders(string folder)
     {
         yield return folder;
         yield return Path.Combine(folder, "server");
-        DirectoryInfo framework = new(Path.TrimEndingDirectorySeparator(folder));
-        if (framework.Parent is { } configuration && configuration.Parent is { Name: "bin" } output && output.Parent?.Parent is { } sources)
-            yield return Path.Combine(sources.FullName, Name, output.Name, configuration.Name, framework.Name);
+        DirectoryInfo configuration = new(Path.TrimEndingDirectorySeparator(folder));
+        if (configuration.Parent is { Name: "bin", Parent.Parent: { } sources } output)
+            yield return Path.Combine(sources.FullName, Name, output.Name, configuration.Name);
     }
 }
 

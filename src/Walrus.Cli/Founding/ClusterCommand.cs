@@ -51,7 +51,7 @@ internal static class ClusterCommand
             ClusterState state = await FoundAsync(registry, plan, console, cancellationToken);
             Genesis genesis = state.Founding!.Genesis;
             if (ChallengeSettings.Of(genesis).ExplainAbsence() is { } reason)
-                await console.Error.WriteLineAsync($"Warning: {reason}");
+                await console.Error.WriteLineAsync($"Warning: {reason}", CancellationToken.None);
             TimeSpan founded = TimeSpan.FromMilliseconds(genesis.EpochDurationMs);
             if (genesis.Nodes.Length >= plan.Nodes && genesis.Shards == plan.Shards && founded == plan.Epoch)
                 return Describe(state);
@@ -72,7 +72,7 @@ internal static class ClusterCommand
                 return state;
             if (state.Founders.Count != shown)
                 await console.Error.WriteLineAsync(
-                    $"Waiting for storage nodes: {shown = state.Founders.Count} of {plan.Nodes} have started.");
+                    $"Waiting for storage nodes: {shown = state.Founders.Count} of {plan.Nodes} have started.", CancellationToken.None);
         }
     }
 
@@ -93,7 +93,7 @@ internal static class ClusterCommand
             string[] missing = [.. needed.Except(founding.ImportedKeys!.Keys)];
             if (missing.Length > 0)
                 await console.Error.WriteLineAsync(
-                    $"Still missing: {string.Join(", ", missing).Visible()}. Import the folders that hold them.");
+                    $"Still missing: {string.Join(", ", missing).Visible()}. Import the folders that hold them.", CancellationToken.None);
             return new FieldReport()
                 .Add("networkId", NetworkId.Of(founding.Genesis).ToString())
                 .Add("keys", (long)founding.ImportedKeys.Count);

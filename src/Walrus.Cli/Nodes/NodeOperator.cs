@@ -87,7 +87,7 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
         ulong margin = Math.Min(30_000, market.Body.EpochDurationMs / 8);
         if (market.Body.SelectionInMs >= margin)
             return market;
-        await console.Error.WriteLineAsync("Waiting for the selection of the next committee, which is due now.");
+        await console.Error.WriteLineAsync("Waiting for the selection of the next committee, which is due now.", CancellationToken.None);
         await Task.Delay(TimeSpan.FromMilliseconds(market.Body.SelectionInMs + margin / 4), console.Clock, cancellationToken);
         return await ReadMarketAsync(cancellationToken);
     }

@@ -72,7 +72,7 @@ internal static class RetireNodeCommand
         RegisteredNodeBody node = NodeOperator.Require(market, name);
         AccountSession account = owner.Require(node);
         if (CheckRemaining(market, node) is { } risk)
-            await warnings.WriteLineAsync($"Warning: {risk.Visible()}");
+            await warnings.WriteLineAsync($"Warning: {risk.Visible()}", CancellationToken.None);
         if (!agrees($"Retire {node.Name} permanently?"))
             return NodeReports.Of(market, node, [$"Kept {node.Name}."]);
 

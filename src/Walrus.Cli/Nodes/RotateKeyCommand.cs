@@ -33,7 +33,8 @@ internal static class RotateKeyCommand
             ReadOnlyMemory<byte> proof = ProofOfPossession.Prove(key, now, account.Account.Address).Bytes;
             await account.SubmitAsync([new SetNextBlsKey(node.Id, key.PublicKey, proof)], cancellationToken);
 
-            await console.Error.WriteLineAsync("Back up the new key file, and keep the earlier ones. The server needs no restart.");
+            await console.Error.WriteLineAsync(
+                "Back up the new key file, and keep the earlier ones. The server needs no restart.", CancellationToken.None);
             return new FieldReport().Add("nodeId", node.Id.ToString()).Add("publicKey", key.PublicKey.ToString()).Add("file", file)
                 .Add("effectiveEpoch", (long)(await owner.ReadMarketAsync(cancellationToken)).Body.EffectiveEpoch);
         });

@@ -85,7 +85,8 @@ internal sealed class BucketSetOptions
         if (parsed.GetValue(_encoding) is { } encoding)
         {
             await s3.SetEncodingAsync(bucket, encoding, cancellationToken);
-            await _console.Error.WriteLineAsync($"warning: {S3Extensions.EncodingWarning} `walrus s3 status` shows the progress.");
+            await _console.Error.WriteLineAsync(
+                $"warning: {S3Extensions.EncodingWarning} `walrus s3 status` shows the progress.", CancellationToken.None);
             report.Add("encoding", encoding);
         }
 

@@ -79,7 +79,8 @@ internal sealed class RestoreCommand(CommandConsole console)
         {
             await console.Error.WriteLineAsync(
                 $"Warning: some restored objects cannot be read, because the network lacks {HumanText.Count(lost, "blob")}. "
-                + "They expired, or were deleted after this snapshot to make room. `walrus s3 verify` lists their keys.");
+                + "They expired, or were deleted after this snapshot to make room. `walrus s3 verify` lists their keys.",
+                CancellationToken.None);
         }
 
         return S3Command.Describe(snapshot);
@@ -97,7 +98,8 @@ internal sealed class RestoreCommand(CommandConsole console)
         {
             await console.Error.WriteLineAsync(
                 $"Warning: someone else has used the key, at the latest at {first.UtcDateTime:s}Z. Forged records were ignored, "
-                + "but a forged new version looks like a real one. To leave those out, restore with --before into an empty database.");
+                + "but a forged new version looks like a real one. To leave those out, restore with --before into an empty database.",
+                CancellationToken.None);
         }
 
         Report report = new(

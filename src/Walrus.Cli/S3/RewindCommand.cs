@@ -41,9 +41,10 @@ internal sealed class RewindCommand(CommandConsole console)
         RewindPlan plan = await PlanAsync(s3, parsed, cancellationToken);
         S3RewindBody counted = plan.Counted;
         foreach (string warning in plan.ListWarnings())
-            await console.Error.WriteLineAsync($"warning: {warning}");
+            await console.Error.WriteLineAsync($"warning: {warning}", CancellationToken.None);
         if (counted.BroughtBack > 0 && counted.Changes > counted.BroughtBack)
-            await console.Error.WriteLineAsync("note: This also reverts edits. --only-deleted keeps them, and --list names the keys.");
+            await console.Error.WriteLineAsync(
+                "note: This also reverts edits. --only-deleted keeps them, and --list names the keys.", CancellationToken.None);
         if (parsed.Has(_dryRun) || counted.Changes == 0)
             return plan.Describe(RepeatCommand(parsed, counted), undo: null);
 
@@ -52,7 +53,7 @@ internal sealed class RewindCommand(CommandConsole console)
         if (!parsed.Has(_yes) && !console.Ask($"Change {HumanText.Count(counted.Changes, "object")}?"))
             throw new CommandFailedException("The rewind was not confirmed.", "Nothing was changed.");
 
-        await console.Error.WriteLineAsync();
+        await console.Error.WriteLineAsync(CancellationToken.None);
         S3RewindBody done = await ApplyAsync(s3, parsed, plan, cancellationToken);
         return new FieldReport()
             .Add("rewound to", RewindTime.Format(done.To))

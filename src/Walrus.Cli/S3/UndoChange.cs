@@ -17,7 +17,8 @@ internal static class UndoChange
             if (bucket.Undo is not null)
             {
                 await console.Error.WriteLineAsync(
-                    "warning: Versioning stays on, and old versions now stay until you or a lifecycle rule delete them.");
+                    "warning: Versioning stays on, and old versions now stay until you or a lifecycle rule delete them.",
+                    CancellationToken.None);
             }
 
             return;
@@ -30,7 +31,7 @@ internal static class UndoChange
         string loss = bucket.Undo is null
             ? $"The bucket already has {HumanText.Count(count, "old version")}. They are removed in {HumanText.Duration(period)}"
             : DescribeShortening(bucket.Undo, period, count, await s3.CountOutlivedAsync(bucket.Name, period, cancellationToken));
-        await console.Error.WriteLineAsync($"warning: {loss}, unless a lock or a lifecycle rule keeps them.");
+        await console.Error.WriteLineAsync($"warning: {loss}, unless a lock or a lifecycle rule keeps them.", CancellationToken.None);
         bool asks = console.ReadAnswer is not null && !isConfirmed;
         if (asks && !console.Ask($"Keep old versions for only {HumanText.Duration(period)}?"))
             throw new CommandFailedException("The new period was not confirmed.", "Nothing was changed.");

@@ -101,7 +101,8 @@ internal static class StakeCommands
     {
         LedgerClient ledger = session.Gateway.Ledger;
         if ((await ledger.GetAccountAsync(session.Account.Address, limit: 1, cancellation: cancellationToken)).Balance == 0)
-            await output.WriteLineAsync("Warning: the account is now empty. It needs some WAL to vote or to withdraw.");
+            await output.WriteLineAsync(
+                "Warning: the account is now empty. It needs some WAL to vote or to withdraw.", CancellationToken.None);
     }
 
     private static void DescribeDryRun(TransactionEffects effects, TextWriter output)

@@ -24,7 +24,7 @@ internal static class ApiJson
     {
         try
         {
-            return (T?)json.Deserialize(Reading.GetTypeInfo(typeof(T))) ?? throw new FormatException("Expected an object, not null.");
+            return json.Deserialize(Reading.GetTypeInfo<T>()) ?? throw new FormatException("Expected an object, not null.");
         }
         catch (JsonException exception)
         {

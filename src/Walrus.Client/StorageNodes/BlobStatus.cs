@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>The status of a blob in a node's view of the ledger.</summary>
-public abstract record BlobStatus
+public closed record BlobStatus
 {
     private BlobStatus() { }
 

@@ -21,7 +21,6 @@ public static class BlobStatusJson
             BlobStatus.Deletable blob =>
                 new BlobStatusBody(Deletable: new(blob.InitialCertifiedEpoch?.Value, ToBody(blob.DeletableCounts))),
             BlobStatus.Invalid blob => new BlobStatusBody(Invalid: new(ToBody(blob.Event))),
-            _ => throw new ArgumentOutOfRangeException(nameof(status), status, "A status of no known kind."),
         });
     }
 

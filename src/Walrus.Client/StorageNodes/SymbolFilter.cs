@@ -5,7 +5,7 @@ namespace Walrus.Client.StorageNodes;
 
 /// <summary>Selects the recovery symbols to request.</summary>
 /// <param name="ProofAxis">The axis of the slivers that the proofs must come from, or null for either axis.</param>
-public abstract record SymbolFilter(Axis? ProofAxis)
+public closed record SymbolFilter(Axis? ProofAxis)
 {
     /// <summary>Selects individual cells of the matrix.</summary>
     /// <param name="Symbols">The cells.</param>
@@ -25,7 +25,6 @@ public abstract record SymbolFilter(Axis? ProofAxis)
         {
             Cells cells => string.Join('&', cells.Symbols.Select(static id => $"id={id}")),
             Target target => $"targetSliver={target.Sliver}&targetType={target.Axis.WireName()}",
-            _ => throw new InvalidOperationException("A filter of no known kind."),
         };
         return ProofAxis is { } axis ? $"{query}&proofAxis={axis.WireName()}" : query;
     }

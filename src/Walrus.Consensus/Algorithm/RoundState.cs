@@ -15,7 +15,7 @@ internal sealed record CertifiedProposal(Proposal Proposal, QuorumCertificate Ce
 }
 
 /// <summary>An action that <see cref="Tendermint"/> requires its caller to perform.</summary>
-internal abstract record Effect
+internal closed record Effect
 {
     /// <summary>Reports that a new round has started. This effect is not raised for round 0.</summary>
     public sealed record RoundStarted(int Round) : Effect;

@@ -11,7 +11,7 @@ internal enum Step : byte
 }
 
 /// <summary>A message between nodes (consensus 4).</summary>
-internal abstract record Message(ulong Height, int Round);
+internal closed record Message(ulong Height, int Round);
 
 /// <summary>
 /// Proposes a block for a round. If the block was proposed before, <paramref name="Prevotes"/> holds the quorum of prevotes that it

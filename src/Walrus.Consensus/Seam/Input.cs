@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>An event that the host passes to a <see cref="Validator"/> (consensus 2).</summary>
-internal abstract record Input
+internal closed record Input
 {
     /// <summary>
     /// Starts a height. The host sends this input first after startup, and again after every <see cref="Output.Decide"/>. The host also

@@ -1,7 +1,7 @@
 namespace Walrus.Consensus;
 
 /// <summary>An action for the host to perform. The host completes each action before it starts the next (consensus 2).</summary>
-internal abstract record Output
+internal closed record Output
 {
     /// <summary>
     /// Tells the host to atomically replace the signing record and flush it to disk. If that fails, the host must discard the other outputs

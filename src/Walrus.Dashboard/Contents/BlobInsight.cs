@@ -4,10 +4,8 @@ using Walrus.Core.Quilts;
 namespace Walrus.Dashboard.Contents;
 
 /// <summary>The preview of a blob.</summary>
-public abstract record BlobInsight
+public closed record BlobInsight
 {
-    private BlobInsight() { }
-
     /// <summary>The blob is text.</summary>
     /// <param name="Beginning">The text, or its beginning.</param>
     /// <param name="IsWhole">Whether this is the complete text.</param>

@@ -28,13 +28,15 @@ public abstract class StatusComponent : ComponentBase
     /// <summary>The incidents. Their reasons are included only for the server's owner.</summary>
     private protected IncidentBody[] Incidents => _isOwner ? View.Moment.IncidentsForOwner : View.Moment.Incidents;
 
-    [Inject]
-    private AuthenticationStateProvider Viewer { get; set; } = null!;
+    [CascadingParameter]
+    private Task<AuthenticationState> Viewer { get; set; } = null!;
 
-    /// <inheritdoc/>
-    protected override async Task OnInitializedAsync()
+    /// <summary>Also runs when the page has reconnected as another viewer.</summary>
+    public override async Task SetParametersAsync(ParameterView parameters)
     {
-        ClaimsPrincipal user = (await Viewer.GetAuthenticationStateAsync()).User;
+        parameters.SetParameterProperties(this);
+        ClaimsPrincipal user = (await Viewer).User;
         (_isOwner, _isSignedIn) = (user.IsInRole(Owners.Role), SignInGate.HasSession(user));
+        await base.SetParametersAsync(ParameterView.Empty);
     }
 }

@@ -25,7 +25,7 @@ internal sealed class StatusFeed(NetworkSurvey survey, TimeProvider time)
         {
             (_running, _started) = (SurveyAsync(), time.GetTimestamp());
             if (_last is null)
-                await Task.WhenAny(_running, Task.Delay(FirstWait, time));
+                await ((Task)_running).WaitAsync(FirstWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         if (_running is { IsCompleted: true } finished)

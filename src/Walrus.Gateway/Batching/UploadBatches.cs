@@ -116,7 +116,7 @@ internal sealed class UploadBatch(int maxFiles, Task before)
     public async Task GatherAsync(TimeSpan wait, TimeProvider time)
     {
         await Task.WhenAny(before, _full.Task);
-        await Task.WhenAny(Task.Delay(wait, time), _full.Task);
+        await _full.Task.WaitAsync(wait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Stops accepting files.</summary>

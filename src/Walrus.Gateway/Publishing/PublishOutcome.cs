@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Json;
@@ -9,10 +8,8 @@ using Walrus.Ledger.Objects;
 namespace Walrus.Gateway.Publishing;
 
 /// <summary>The result of storing a blob (HTTP API 5.1). Each case corresponds to one key of the JSON response.</summary>
-internal abstract record PublishOutcome
+internal closed record PublishOutcome
 {
-    private PublishOutcome() { }
-
     /// <summary>The stored blob.</summary>
     public abstract BlobId BlobId { get; }
 
@@ -52,7 +49,7 @@ internal abstract record PublishOutcome
 internal readonly record struct EventReference(string TransactionDigest, ulong Sequence);
 
 /// <summary>Describes how the storage for a new blob was obtained. The name is used as the JSON key.</summary>
-internal abstract record ResourceOperation(string Name, ulong EncodedLength)
+internal closed record ResourceOperation(string Name, ulong EncodedLength)
 {
     public sealed record FromScratch(ulong EncodedLength, uint EpochsAhead) : ResourceOperation("registerFromScratch", EncodedLength);
 
@@ -81,7 +78,6 @@ internal static class PublishOutcomeJson
             AlreadyCertified: new(
                 copy.Blob, copy.Object, copy is { Object: null, Event: { } certified } ? ToBody(certified) : null, copy.EndEpoch.Value)),
         PublishOutcome.MarkedInvalid invalid => new(MarkedInvalid: new(invalid.Blob, ToBody(invalid.Event))),
-        _ => throw new UnreachableException(),
     };
 
     private static ResourceOperationBody ToBody(ResourceOperation operation) => operation switch
@@ -92,7 +88,6 @@ internal static class PublishOutcomeJson
         ResourceOperation.ReuseAndExtend { WasCertified: true } space =>
             new(ReuseAndExtend: new(space.EncodedLength, space.EpochsExtended)),
         ResourceOperation.ReuseAndExtend space => new(ReuseAndExtendNonCertified: new(space.EncodedLength, space.EpochsExtended)),
-        _ => throw new UnreachableException(),
     };
 
     private static EventIdBody ToBody(EventReference reference) => new(reference.TransactionDigest, reference.Sequence);

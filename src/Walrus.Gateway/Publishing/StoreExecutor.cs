@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Client.Http;
@@ -64,7 +63,6 @@ internal sealed partial class StoreExecutor(
             ErrorStatus.DeadlineExceeded, "LIFETIME_OVER",
             $"the lifetime of blob {store.Blob} ended at the start of epoch {expired.End}, "
                 + "before enough nodes had confirmed it; store it for more epochs"),
-        _ => throw new UnreachableException(),
     };
 
     private Task TraceAsync(string name, Func<Task> step) => Spans.RunAsync(name, step, ("walrus.blob", store.Blob));

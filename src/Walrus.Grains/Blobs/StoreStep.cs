@@ -5,7 +5,7 @@ namespace Walrus.Grains.Blobs;
 
 /// <summary>An instruction from <see cref="BlobGrain"/> to the gateway of the leading store.</summary>
 [GenerateSerializer, Immutable, Alias("walrus.store-step")]
-internal abstract record StoreStep
+internal closed record StoreStep
 {
     /// <summary>The ledger position that the step is based on. The orderer refuses a payment that another one has overtaken.</summary>
     [Id(0)]

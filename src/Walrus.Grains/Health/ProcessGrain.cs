@@ -12,7 +12,7 @@ namespace Walrus.Grains.Health;
 internal sealed class ProcessGrain(ProcessReporter reporter) : Grain, IProcessGrain
 {
     public Task<string> ReportAsync() =>
-        Task.FromResult(JsonSerializer.Serialize(reporter.Report(), ApiJson.Writing.GetTypeInfo(typeof(ProcessStatusBody))));
+        Task.FromResult(JsonSerializer.Serialize(reporter.Report(), ApiJson.Writing.GetTypeInfo<ProcessStatusBody>()));
 }
 
 [AttributeUsage(AttributeTargets.Class)]

@@ -173,12 +173,14 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         ]);
 
         if (parsed.GetValue(_hold) is not null)
-            await error.WriteLineAsync("This archive needs the nodes' disks: the contents of your files are there, not in it.");
-        await error.WriteLineAsync("The archive holds secret keys. Only you can read it; keep it that way, on another machine.");
+            await error.WriteLineAsync(
+                "This archive needs the nodes' disks: the contents of your files are there, not in it.", CancellationToken.None);
+        await error.WriteLineAsync(
+            "The archive holds secret keys. Only you can read it; keep it that way, on another machine.", CancellationToken.None);
         if (options.ClusterSecret is not null)
-            await error.WriteLineAsync("It does not hold the cluster secret. Keep a copy of that too.");
+            await error.WriteLineAsync("It does not hold the cluster secret. Keep a copy of that too.", CancellationToken.None);
         if (gap is not null)
-            await error.WriteLineAsync($"{(isFaulty ? "Error" : "Warning")}: {DescribeGap(manifest.Names!, gap)}");
+            await error.WriteLineAsync($"{(isFaulty ? "Error" : "Warning")}: {DescribeGap(manifest.Names!, gap)}", CancellationToken.None);
         return isFaulty ? Failed : Done;
     }
 
@@ -218,7 +220,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         });
         if (result is null)
         {
-            await error.WriteLineAsync("Nothing was changed.");
+            await error.WriteLineAsync("Nothing was changed.", CancellationToken.None);
             return parsed.GetValue(_dryRun) ? Done : Failed;
         }
 
@@ -228,16 +230,16 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             string scope = result.Ledger is null ? "--only names" : "--discard-newer";
             string command = $"walrus restore {ServedServer.Quote(replaced)} --replace {scope}{repeated}";
             string time = result.Ledger is null ? "24 hours" : "24 hours, or two epochs if that is less";
-            await error.WriteLineAsync($"For {time}, this command undoes the restore: {command.Visible()}");
+            await error.WriteLineAsync($"For {time}, this command undoes the restore: {command.Visible()}", CancellationToken.None);
         }
 
         if (grown is not null)
-            await error.WriteLineAsync(grown);
+            await error.WriteLineAsync(grown, CancellationToken.None);
         if (isDrill)
         {
             await error.WriteLineAsync(
                 "This folder is only a drill, because it has no disks. To bring back the real server, delete the folder, and restore "
-                + "with --from-disks and --disks, or from this archive with --disks and --take-over.");
+                + "with --from-disks and --disks, or from this archive with --disks and --take-over.", CancellationToken.None);
         }
 
         return Done;
@@ -258,7 +260,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 
         if (parsed.GetValue(_yes) || parsed.GetValue(_json) || plan.Replaces.Count == 0 || ReadAnswer is null)
             return true;
-        await error.WriteAsync("Continue? [y/N] ");
+        await error.WriteAsync("Continue? [y/N] ", CancellationToken.None);
         string? answer = await Task.Run(ReadAnswer).WaitAsync(cancellationToken);
         return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
     }
@@ -317,7 +319,8 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         {
             RestoreResult? result = await restore.RunAsync(cancellationToken);
             if (owner is null && result is not null)
-                await error.WriteLineAsync("The files belong to root. If the server runs as another user, fix the owner with chown -R.");
+                await error.WriteLineAsync(
+                    "The files belong to root. If the server runs as another user, fix the owner with chown -R.", CancellationToken.None);
             return result;
         }
         finally

@@ -83,7 +83,7 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
         AnnouncedNode node = await registry.AnnounceAsync(new(name, url, address, ProcessNodes.FindCapacity(options)), cancellationToken);
         if (options.Data is { } data)
             Remember(data.NodeName, node.Name);
-        await console.WriteLineAsync($"node name            {node.Name}");
+        await console.WriteLineAsync($"node name            {node.Name}", CancellationToken.None);
         return node;
     }
 
@@ -115,7 +115,7 @@ internal sealed class ClusterEntry(ServerOptions options, TimeProvider time, Tex
             shown = state.Founders.Count;
             await console.WriteLineAsync(plan is null
                 ? $"waiting              for `walrus cluster init`; storage nodes so far: {shown}"
-                : $"waiting              for storage nodes: {shown} of {plan.Nodes} have started");
+                : $"waiting              for storage nodes: {shown} of {plan.Nodes} have started", CancellationToken.None);
         }
     }
 

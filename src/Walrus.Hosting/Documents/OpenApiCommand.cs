@@ -34,7 +34,7 @@ internal static class OpenApiCommand
         }
         catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync(ex.Message);
+            await Console.Error.WriteLineAsync(ex.Message, CancellationToken.None);
             return 1;
         }
     }

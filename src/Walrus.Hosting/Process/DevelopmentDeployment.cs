@@ -37,7 +37,7 @@ internal static class DevelopmentDeployment
             }
             catch (Exception ex) when (!cancellationToken.IsCancellationRequested)
             {
-                await Console.Error.WriteLineAsync(ex.Message);
+                await Console.Error.WriteLineAsync(ex.Message, CancellationToken.None);
                 return ServerFailure.ExitCode;
             }
         });

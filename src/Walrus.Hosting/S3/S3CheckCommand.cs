@@ -43,12 +43,12 @@ internal static class S3CheckCommand
             S3Credentials key = options.S3Settings.RootKey ?? await DeriveRootKeyAsync(options, cancellationToken);
             using HttpMessageHandler network = HttpHandlers.Create(new ServedAddresses(endpoint, endpoint, certificate).Configure);
             await CheckAsync(new S3Client(network, endpoint, key.AccessKey, key.SecretKey, TimeProvider.System), cancellationToken);
-            await Console.Out.WriteLineAsync($"Stored and read an object of 1 MiB at {url}.");
+            await Console.Out.WriteLineAsync($"Stored and read an object of 1 MiB at {url}.", CancellationToken.None);
             return 0;
         }
         catch (Exception ex) when (ex is OptionException or S3ClientException or IOException or InvalidDataException)
         {
-            await Console.Error.WriteLineAsync(ex.Message);
+            await Console.Error.WriteLineAsync(ex.Message, CancellationToken.None);
             return 1;
         }
     }

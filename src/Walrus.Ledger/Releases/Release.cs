@@ -17,7 +17,7 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
     public static readonly Release OfOpenNetwork = new(1, 1);
 
     /// <summary>The release of this program.</summary>
-    public static readonly Release Current = new(1, 6);
+    public static readonly Release Current = new(2, 0);
 
     /// <summary>Parses <c>MAJOR.MINOR</c>. Ledger execution depends on the result, so any other string is treated as release 1.0.</summary>
     public static Release Parse(string? text)

@@ -114,8 +114,9 @@ internal sealed partial class RepairPass(
 
             // The other nodes or the disk are unavailable. The pass continues anyway, because these blobs may be permanently lost.
             Log.Failing(logger, node.Name, _failuresInARow, Failure);
-            Task rest = Task.WhenAny(Task.Delay(RestAfterLosses, time), repair.NewWork);
-            await Task.WhenAll(rest, _backoff.PauseAsync(CancellationToken.None));
+            Task rest = repair.NewWork.WaitAsync(RestAfterLosses, time);
+            await _backoff.PauseAsync(CancellationToken.None);
+            await rest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             _restedAt = time.GetTimestamp();
         }
     }

@@ -119,8 +119,9 @@ internal sealed partial class StorageProver(
         for (List<Task<Response>> open = [.. all]; open.Count > 0;)
         {
             Task<Task<Response>> next = Task.WhenAny(open);
-            bool isQuiet = signatures.IsEnough && await Task.WhenAny(next, Task.Delay(Lull, clock.Underlying)) != next;
-            if (isQuiet && signatures.TryCertify() is not null)
+            if (signatures.IsEnough)
+                await ((Task)next).WaitAsync(Lull, clock.Underlying).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (signatures.IsEnough && !next.IsCompleted && signatures.TryCertify() is not null)
                 break;
             open.Remove(await next);
             if (await await next is { Signed: { } signed } response)

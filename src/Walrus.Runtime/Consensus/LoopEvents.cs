@@ -4,7 +4,7 @@ using Walrus.Consensus;
 namespace Walrus.Grains.Consensus;
 
 /// <summary>An event that the <see cref="ConsensusLoop"/> must handle.</summary>
-internal abstract record LoopEvent
+internal closed record LoopEvent
 {
     public sealed record Received(NodeId From, NodeId To, Message Message) : LoopEvent;
 

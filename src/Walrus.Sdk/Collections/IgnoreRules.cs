@@ -1,4 +1,4 @@
-using System.IO.Enumeration;
+using System.Text;
 using System.Text.RegularExpressions;
 using Walrus.Client.Collections;
 
@@ -69,37 +69,77 @@ internal sealed partial class IgnoreRules(IEnumerable<string> lines)
         _ => MatchesName(patterns[0], names[0]) && Matches(patterns[1..], names[1..]),
     };
 
+    /// <summary>Compares whole code points, so that <c>?</c> and a class also match a character that takes two UTF-16 units.</summary>
     private static bool MatchesName(ReadOnlySpan<char> pattern, ReadOnlySpan<char> name)
     {
-        if (name.IsEmpty)
-            return !pattern.ContainsAnyExcept('*');
-
-        int open = pattern.IndexOf('[');
-        int close = open < 0 || (open > 0 && pattern[open - 1] == '\\') ? -1 : pattern[open..].IndexOf(']') + open;
-        if (close <= open + 1)
-            return FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
-
-        // A character class matches one character, so try each position in the name.
-        for (int at = 0; at < name.Length; at++)
+        // After a mismatch, the last star takes one more character.
+        ReadOnlySpan<char> afterStar = [];
+        ReadOnlySpan<char> untaken = [];
+        while (!name.IsEmpty)
         {
-            if (IsInClass(pattern[(open + 1)..close], name[at]) && MatchesName(pattern[..open], name[..at])
-                && MatchesName(pattern[(close + 1)..], name[(at + 1)..]))
+            if (pattern is ['*', ..])
+            {
+                pattern = afterStar = pattern[1..];
+                untaken = name;
+            }
+            else if (pattern.IsEmpty || !TakeMatch(ref pattern, TakeLetter(ref name)))
+            {
+                if (untaken.IsEmpty)
+                    return false;
+                _ = TakeLetter(ref untaken);
+                pattern = afterStar;
+                name = untaken;
+            }
+        }
+
+        return !pattern.ContainsAnyExcept('*');
+    }
+
+    /// <summary>Removes the part of a pattern that stands for one character, and returns whether it matches this one.</summary>
+    private static bool TakeMatch(ref ReadOnlySpan<char> pattern, Rune letter)
+    {
+        if (pattern[0] == '[' && pattern.IndexOf(']') is > 1 and var close)
+        {
+            bool isInClass = IsInClass(pattern[1..close], letter);
+            pattern = pattern[(close + 1)..];
+            return isInClass;
+        }
+
+        bool isEscaped = pattern is ['\\', _, ..];
+        pattern = isEscaped ? pattern[1..] : pattern;
+        Rune wanted = TakeLetter(ref pattern);
+        return wanted == letter || (!isEscaped && wanted.Value == '?');
+    }
+
+    private static bool IsInClass(ReadOnlySpan<char> letters, Rune letter) => letters switch
+    {
+        ['!' or '^', .. var rest] => !IsListed(rest, letter),
+        _ => IsListed(letters, letter),
+    };
+
+    private static bool IsListed(ReadOnlySpan<char> letters, Rune letter)
+    {
+        while (!letters.IsEmpty)
+        {
+            Rune first = TakeLetter(ref letters);
+            Rune last = first;
+            if (letters is ['-', _, ..])
+            {
+                letters = letters[1..];
+                last = TakeLetter(ref letters);
+            }
+
+            if (letter >= first && letter <= last)
                 return true;
         }
 
         return false;
     }
 
-    private static bool IsInClass(ReadOnlySpan<char> letters, char letter) => letters switch
+    private static Rune TakeLetter(ref ReadOnlySpan<char> text)
     {
-        ['!' or '^', .. var rest] => !IsListed(rest, letter),
-        _ => IsListed(letters, letter),
-    };
-
-    private static bool IsListed(ReadOnlySpan<char> letters, char letter) => letters switch
-    {
-        [var first, '-', var last, .. var rest] => (letter >= first && letter <= last) || IsListed(rest, letter),
-        [var only, .. var rest] => letter == only || IsListed(rest, letter),
-        _ => false,
-    };
+        _ = Rune.DecodeFromUtf16(text, out Rune letter, out int length);
+        text = text[length..];
+        return letter;
+    }
 }

@@ -80,7 +80,7 @@ internal sealed partial class SiteResources
             "?" => @"([\ud800-\udbff].|.)",
             // A class of .NET cannot hold a character that takes two UTF-16 units, so this leaves out more instead of less.
             ['[', _, .., ']'] when token.Value.Any(char.IsSurrogate) => "..?",
-            ['[', '!', _, .., ']'] => $"[^{EscapeClass(token.Value[2..^1])}]",
+            ['[', '!', _, .., ']'] => $@"([\ud800-\udbff].|[^{EscapeClass(token.Value[2..^1])}])",
             ['[', _, .., ']'] => $"[{EscapeClass(token.Value[1..^1])}]",
             string letter => Regex.Escape(letter),
         });

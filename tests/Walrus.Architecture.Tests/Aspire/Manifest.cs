@@ -6,7 +6,7 @@ namespace Walrus.Architecture.Tests;
 internal static class Manifest
 {
     public static IReadOnlyDictionary<string, JsonElement> Resources { get; } =
-        JsonDocument.Parse(Repository.Read("aspire-manifest.json")).RootElement.GetProperty("resources")
+        JsonElement.Parse(Repository.Read("aspire-manifest.json")).GetProperty("resources")
             .EnumerateObject().ToDictionary(resource => resource.Name, resource => resource.Value);
 
     /// <summary>The resources that run the Walrus server image.</summary>

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using System.Net.Http.Json;
 using Walrus.Benchmarks.Network;
 using Walrus.Benchmarks.S3;
 using Walrus.Client.Ledger;

@@ -85,6 +85,6 @@ internal sealed record NetworkBenchmarkOptions
 
     /// <summary>Finds the server assembly, given its path, its folder, or a checkout that was built in the Release configuration.</summary>
     private static string FindServer(string path) =>
-        Array.Find([path, $"{path}/Walrus.Server.dll", $"{path}/src/Walrus.Server/bin/Release/net10.0/Walrus.Server.dll"], File.Exists)
+        Array.Find([path, $"{path}/Walrus.Server.dll", $"{path}/src/Walrus.Server/bin/Release/Walrus.Server.dll"], File.Exists)
         ?? throw new ArgumentException($"{path} holds no Release build of Walrus.Server.");
 }

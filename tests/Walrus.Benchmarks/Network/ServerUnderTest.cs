@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Walrus.Core.Signatures;
 
 namespace Walrus.Benchmarks.Network;
@@ -118,7 +119,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     /// <summary>Sends SIGTERM, and waits for the process to end.</summary>
     public async Task StopAsync()
     {
-        using Process kill = Process.Start("kill", Text(_process.Id));
+        _process.Signal(PosixSignal.SIGTERM);
         await _process.WaitForExitAsync().WaitAsync(Timeout);
     }
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using Walrus.Benchmarks.Network;
 using Walrus.Client.Buffers;
 using Walrus.Client.S3;

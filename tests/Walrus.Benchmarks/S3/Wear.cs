@@ -34,8 +34,7 @@ internal static class Wear
     /// <summary>Returns the bytes that the data folder's device, and the disks together, have written since they were attached.</summary>
     public static async Task<(long Ssd, long Disks)> CountWrittenAsync(S3UnderTest s3)
     {
-        using (Process sync = Process.Start("sync"))
-            await sync.WaitForExitAsync();
+        await Process.RunAsync("sync");
         return (CountWritten(s3.Server.Folder), Directory.GetDirectories(s3.Options.Disks!).Sum(CountWritten));
     }
 

@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Tests.Proofs;
 /// <summary>Checks that the example proof for other implementations is valid, and matches the proof that this program produces.</summary>
 public sealed class ProofExampleTests
 {
-    private static readonly JsonElement Example = JsonDocument.Parse(File.ReadAllText(ExampleFile())).RootElement;
+    private static readonly JsonElement Example = JsonElement.Parse(File.ReadAllText(ExampleFile()));
 
     [Fact]
     public void The_example_proof_verifies_against_its_genesis()

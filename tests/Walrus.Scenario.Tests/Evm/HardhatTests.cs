@@ -38,13 +38,15 @@ public sealed class HardhatTests
     /// </summary>
     private static async Task<AnvilChain> StartNodeAsync(string project)
     {
-        Directory.CreateDirectory(project);
-        await File.WriteAllTextAsync(Path.Combine(project, "hardhat.config.js"), "module.exports = {};");
         string package = Path.Combine(Repository.Root, "artifacts", "hardhat", "node_modules", "hardhat");
+        string runtime = new Uri(Path.Combine(package, "dist", "src", "hre.js")).AbsoluteUri;
+        Directory.CreateDirectory(project);
+        await File.WriteAllTextAsync(Path.Combine(project, "package.json"), """{ "type": "module" }""");
         int port = FreePorts.Take();
         string script = $$"""
-            process.chdir({{JsonSerializer.Serialize(project)}});
-            require({{JsonSerializer.Serialize(package)}}).run('node', { hostname: '127.0.0.1', port: {{port}} });
+            import { createHardhatRuntimeEnvironment } from {{JsonSerializer.Serialize(runtime)}};
+            const hardhat = await createHardhatRuntimeEnvironment({}, {}, {{JsonSerializer.Serialize(project)}});
+            await hardhat.tasks.getTask('node').run({ hostname: '127.0.0.1', port: {{port}} });
             """;
         return new AnvilChain(await ServerProcess.StartAsync("node", ["-e", script], listens: "Started HTTP"), port);
     }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Numerics;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;

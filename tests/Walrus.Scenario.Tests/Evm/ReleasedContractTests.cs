@@ -55,6 +55,8 @@ public sealed class ReleasedContractTests
     [InlineData("1.4.0/WalrusLightClient", "10338a3bada1c3bb6c393185c1cf60980ccc6fe7c28dc214548bb2703b615ccf")]
     [InlineData("1.5.0/StorageEscrow", "715c4cf04a5975e8838db89401c17a4a30731b3f8c08a78888e0d1688c23e968")]
     [InlineData("1.5.0/WalrusLightClient", "10338a3bada1c3bb6c393185c1cf60980ccc6fe7c28dc214548bb2703b615ccf")]
+    [InlineData("1.6.0/StorageEscrow", "715c4cf04a5975e8838db89401c17a4a30731b3f8c08a78888e0d1688c23e968")]
+    [InlineData("1.6.0/WalrusLightClient", "10338a3bada1c3bb6c393185c1cf60980ccc6fe7c28dc214548bb2703b615ccf")]
     public void Released_code_never_changes(string name, string sha256) => Assert.Equal(
         sha256, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Repository.Read($"contracts/compiled/{name}.json")))));
 

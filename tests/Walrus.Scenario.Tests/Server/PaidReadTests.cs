@@ -68,6 +68,6 @@ public sealed class PaidReadTests
     private static JsonElement Json(CommandRun run)
     {
         Assert.True(run.ExitCode == 0, run.Error);
-        return JsonDocument.Parse(run.Out).RootElement;
+        return JsonElement.Parse(run.Out);
     }
 }

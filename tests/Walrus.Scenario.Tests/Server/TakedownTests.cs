@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using Walrus.Core.Identifiers;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
@@ -66,12 +67,8 @@ public sealed class TakedownTests
         ProcessStartInfo start = new("bash", ["-euo", "pipefail", "-c", script])
         {
             WorkingDirectory = folder,
-            RedirectStandardError = true,
             Environment = { ["gateway"] = gateway.AbsoluteUri.TrimEnd('/'), ["site"] = $"{site}" },
         };
-        using Process shell = Process.Start(start)!;
-        string errors = await shell.StandardError.ReadToEndAsync();
-        await shell.WaitForExitAsync();
-        Assert.True(shell.ExitCode == 0, errors);
+        await ServerProcess.RunAsync(start);
     }
 }

@@ -61,7 +61,7 @@ public sealed class VerificationTests
         await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
         LightClient light = LightClient.FromGenesis(BcsFormat.FromBytes<Genesis>(await File.ReadAllBytesAsync(genesisFile)));
         BlobId kept =
-            BlobId.Parse(JsonDocument.Parse(await File.ReadAllTextAsync(proofFile)).RootElement.GetProperty("blobId").GetString()!);
+            BlobId.Parse(JsonElement.Parse(await File.ReadAllTextAsync(proofFile)).GetProperty("blobId").GetString()!);
         Assert.Equal(new Epoch(6), (await CheckAsync(light, new LedgerClient(again.Gateway), kept)).CertifiedUntil);
         await again.StopAsync();
     }
@@ -114,7 +114,7 @@ public sealed class VerificationTests
     private static JsonElement Json(CommandRun run)
     {
         Assert.True(run.ExitCode == 0, run.Error);
-        return JsonDocument.Parse(run.Out).RootElement;
+        return JsonElement.Parse(run.Out);
     }
 
     private static void CopyFolder(string from, string to)

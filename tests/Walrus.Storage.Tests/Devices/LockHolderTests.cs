@@ -25,8 +25,7 @@ public sealed class LockHolderTests : IDisposable
             JournalLockedException busy = await Assert.ThrowsAsync<JournalLockedException>(async () => await journal.AcquireWriterAsync());
             Assert.Contains($"process {holder.Id};", busy.Message, StringComparison.Ordinal);
             Assert.False(busy.IsHolderFrozen);
-            using (Process stop = Process.Start("kill", ["-STOP", $"{holder.Id}"]))
-                await stop.WaitForExitAsync(TestContext.Current.CancellationToken);
+            Posix.SetFrozen(holder.Id, isFrozen: true);
             JournalLockedException frozen =
                 await Assert.ThrowsAsync<JournalLockedException>(async () => await journal.AcquireWriterAsync());
             Assert.Contains($"process {holder.Id}, which is frozen", frozen.Message, StringComparison.Ordinal);

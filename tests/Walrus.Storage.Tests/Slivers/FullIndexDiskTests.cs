@@ -72,12 +72,7 @@ public sealed class FullIndexDiskTests : IDisposable
         Assert.NotNull(((ILocalStore)store).IndexProblem);
     }
 
-    private static void Run(string program, params string[] arguments)
-    {
-        using Process process = Process.Start(program, arguments);
-        process.WaitForExit();
-        Assert.Equal(0, process.ExitCode);
-    }
+    private static void Run(string program, params string[] arguments) => Assert.Equal(0, Process.Run(program, arguments).ExitCode);
 
     private async Task FillStoreAsync(int blobs)
     {

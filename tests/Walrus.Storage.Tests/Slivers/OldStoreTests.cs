@@ -34,6 +34,8 @@ public sealed class OldStoreTests : IDisposable
     [InlineData("v8", "killed")]
     [InlineData("v9", "stopped")]
     [InlineData("v9", "killed")]
+    [InlineData("v10", "stopped")]
+    [InlineData("v10", "killed")]
     public async Task An_old_store_opens_without_an_index_rebuild_and_can_be_rewritten(string version, string name)
     {
         string node = Path.Combine(await UnpackAsync(version, name), "data", "slivers", "node-0");

@@ -109,7 +109,7 @@ public sealed class HostService
         {
             _run = new Run { HasEnded = true };
             _run.ProcessId.SetResult(null);
-            await Task.WhenAny(_stopping.Task, Task.Delay(RestartDelay, time));
+            await _stopping.Task.WaitAsync(RestartDelay, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

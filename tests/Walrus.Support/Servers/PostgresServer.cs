@@ -95,7 +95,7 @@ public sealed class PostgresServer : IAsyncDisposable
     public async Task<string> DumpAsync(string schema) =>
         await RunClientAsync("pg_dump", await GetConnectionStringAsync(), "--schema", schema, "--no-owner");
 
-    public async Task<string> DumpAllAsync() => await RunClientAsync("pg_dump", await GetConnectionStringAsync(), "--no-owner");
+    public static Task<string> DumpDatabaseAsync(string connection) => RunClientAsync("pg_dump", connection, "--no-owner");
 
     /// <summary>Runs a SQL file, such as a dump, in the specified database.</summary>
     public Task LoadAsync(string connection, string file) => RunClientAsync("psql", connection, "-q", "-v", "ON_ERROR_STOP=1", "-f", file);

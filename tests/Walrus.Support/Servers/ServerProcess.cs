@@ -14,17 +14,17 @@ internal static class ServerProcess
         .FirstOrDefault(File.Exists)
         ?? throw new FileNotFoundException($"{program} is not installed: run ./test, it installs {server}.");
 
-    /// <summary>Runs a program to completion and returns its output.</summary>
-    public static async Task<string> RunAsync(string program, params string[] arguments)
+    /// <summary>Runs a program that must succeed, and returns its output.</summary>
+    public static Task<string> RunAsync(string program, params string[] arguments) => RunAsync(new ProcessStartInfo(program, arguments));
+
+    /// <inheritdoc cref="RunAsync(string, string[])"/>
+    public static async Task<string> RunAsync(ProcessStartInfo start, CancellationToken cancellationToken = default)
     {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using Process process = Process.Start(start)!;
-        Task<string> output = process.StandardOutput.ReadToEndAsync(), error = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
-            throw new InvalidOperationException(
-                $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}: {await output}{await error}");
-        return await output;
+        CommandRun run = await CommandRun.OfAsync(start, cancellationToken);
+        return run.ExitCode == 0
+            ? run.Out
+            : throw new InvalidOperationException(
+                $"{start.FileName} {string.Join(' ', start.ArgumentList)} ended with {run.ExitCode}: {run.Out}{run.Error}");
     }
 
     /// <summary>Starts a program, and returns when its output shows that it is listening.</summary>

@@ -27,12 +27,12 @@ internal sealed record Content(string Kind, int A = 0, int B = 0, int Value = 0,
 
     private static void FillXorshift(Span<byte> bytes, uint x)
     {
-        foreach (ref byte b in bytes)
+        for (int i = 0; i < bytes.Length; i++)
         {
             x ^= x << 13;
             x ^= x >> 17;
             x ^= x << 5;
-            b = (byte)x;
+            bytes[i] = (byte)x;
         }
     }
 }

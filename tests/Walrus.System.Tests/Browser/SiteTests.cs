@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Microsoft.Playwright;
+using Walrus.Support.Servers;
 
 namespace Walrus.Browser.Tests;
 
@@ -126,10 +127,6 @@ public sealed class SiteTests(Browser browser, Network network)
     private static async Task RunToolAsync(string folder, string script, params string[] arguments)
     {
         string tool = Repository.Find($"artifacts/vite/node_modules/{script}");
-        ProcessStartInfo start = new("node", [tool, .. arguments]) { WorkingDirectory = folder, RedirectStandardOutput = true };
-        using Process node = Process.Start(start)!;
-        string output = await node.StandardOutput.ReadToEndAsync();
-        await node.WaitForExitAsync();
-        Assert.True(node.ExitCode == 0, output);
+        await ServerProcess.RunAsync(new ProcessStartInfo("node", [tool, .. arguments]) { WorkingDirectory = folder });
     }
 }

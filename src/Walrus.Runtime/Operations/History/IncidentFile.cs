@@ -30,7 +30,7 @@ internal sealed partial class IncidentFile(HistoryFolder folder, ILogger<Inciden
     {
         if (folder.IncidentFile is not { } path)
             return;
-        DurableFile.Replace(path, file => JsonSerializer.Serialize(file, incidents, ApiJson.Writing.GetTypeInfo(typeof(SavedIncidents))));
+        DurableFile.Replace(path, file => JsonSerializer.Serialize(file, incidents, ApiJson.Writing.GetTypeInfo<SavedIncidents>()));
     }
 
     [LoggerMessage(1, LogLevel.Warning, "The incidents in {File} cannot be read, so the timeline starts empty: {Cause}")]

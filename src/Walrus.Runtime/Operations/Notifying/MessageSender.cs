@@ -20,7 +20,7 @@ internal sealed class MessageSender(NotifySettings settings, NoticeTimes times, 
 
     private Task<Attempt> PostAsync(MessageBody message, CancellationToken cancellationToken)
     {
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(message, ApiJson.Writing.GetTypeInfo(typeof(MessageBody)));
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(message, ApiJson.Writing.GetTypeInfo<MessageBody>());
         return _poster.PostAsync(settings.Url, authorization: null, json, cancellationToken);
     }
 }

@@ -54,7 +54,7 @@ internal sealed partial class NoticeFile(HistoryFolder folder, NetworkClock cloc
     {
         try
         {
-            DurableFile.Replace(path, file => JsonSerializer.Serialize(file, book, ApiJson.Writing.GetTypeInfo(typeof(NoticeBookBody))));
+            DurableFile.Replace(path, file => JsonSerializer.Serialize(file, book, ApiJson.Writing.GetTypeInfo<NoticeBookBody>()));
             (_saved, _isFailing) = (book.Notices, false);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

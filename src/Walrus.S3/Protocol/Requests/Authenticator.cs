@@ -26,7 +26,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
     private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
 
     /// <summary>A signature that is not verified yet.</summary>
-    internal abstract record Claim(string AccessKey);
+    internal closed record Claim(string AccessKey);
 
     private sealed record ClaimV2(string AccessKey, string Signature, string Expires) : Claim(AccessKey);
 

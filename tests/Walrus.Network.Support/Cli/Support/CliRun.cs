@@ -53,7 +53,7 @@ public sealed record CliRun(int ExitCode, string Out, string Error)
     public JsonElement Json()
     {
         AssertDone();
-        return JsonDocument.Parse(Out).RootElement;
+        return JsonElement.Parse(Out);
     }
 
     public void AssertDone()

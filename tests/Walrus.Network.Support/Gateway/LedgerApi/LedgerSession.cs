@@ -63,7 +63,7 @@ internal sealed class LedgerSession
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         Assert.True(
             ulong.Parse(answer.Headers.GetValues("X-Walrus-Height").Single(), System.Globalization.CultureInfo.InvariantCulture) > 0);
-        return JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement;
+        return JsonElement.Parse(await answer.Content.ReadAsStringAsync());
     }
 
     public Task<HttpResponseMessage> PostAsync(string path, byte[] body, string type)
@@ -78,7 +78,7 @@ internal sealed class LedgerSession
         using HttpResponseMessage answer = await request;
         string body = await answer.Content.ReadAsStringAsync();
         Assert.True(code == answer.StatusCode, body);
-        JsonElement info = JsonDocument.Parse(body).RootElement.GetProperty("error").GetProperty("details")[0];
+        JsonElement info = JsonElement.Parse(body).GetProperty("error").GetProperty("details")[0];
         Assert.Equal(reason, info.GetProperty("reason").GetString());
         Assert.Equal("ledger.walrus.cloud", info.GetProperty("domain").GetString());
         Assert.True(answer.Headers.Contains("X-Walrus-Height"));

@@ -18,7 +18,7 @@ internal sealed record StoredQuilt(string Id, IReadOnlyDictionary<string, string
             await http.PutAsync(new Uri($"/v1/quilts{query}", UriKind.Relative), form, TestContext.Current.CancellationToken);
         string body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True(answer.IsSuccessStatusCode, body);
-        JsonElement json = JsonDocument.Parse(body).RootElement;
+        JsonElement json = JsonElement.Parse(body);
         JsonElement result = json.GetProperty("blobStoreResult");
         string id = result.TryGetProperty("newlyCreated", out JsonElement created)
             ? created.GetProperty("blobObject").GetProperty("blobId").GetString()!

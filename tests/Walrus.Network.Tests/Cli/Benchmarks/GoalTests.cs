@@ -31,7 +31,7 @@ public sealed class GoalTests
         GoalTable table = new("machine", goals);
         table.WriteText(text);
         Assert.Equal(goals.Length, text.ToString().Split('\n').Count(line => line.StartsWith("| ", StringComparison.Ordinal)) - 1);
-        JsonElement json = JsonDocument.Parse(JsonText.Of(table)).RootElement;
+        JsonElement json = JsonElement.Parse(JsonText.Of(table));
         Assert.Equal(
             goals.Select(goal => goal.Row), json.GetProperty("goals").EnumerateArray().Select(goal => goal.GetProperty("row").GetString()));
     }
@@ -44,7 +44,7 @@ public sealed class GoalTests
         {
             Commands.Add(withoutInstructions.Length == 0 ? arguments : $"{arguments} without {string.Join(',', withoutInstructions)}");
             string[] fields = ["least_cpu_ms", "median_ms", "first_cpu_ms", "peak_rss_bytes", "allocated_bytes", "ns_per_compression"];
-            return JsonDocument.Parse($"{{{string.Join(',', fields.Select(field => $"\"{field}\":5"))}}}").RootElement;
+            return JsonElement.Parse($"{{{string.Join(',', fields.Select(field => $"\"{field}\":5"))}}}");
         }
 
         public double BlobIdMilliseconds(string file) => 6;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using Walrus.Cli.Tests.Support;
@@ -68,13 +67,8 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
     /// </summary>
     private static async Task<string> FailAsync(string variable, string value, params string[] arguments)
     {
-        ProcessStartInfo start =
-            new("dotnet", [Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. arguments]) { RedirectStandardError = true };
-        start.Environment[variable] = value;
-        using Process process = Process.Start(start)!;
-        string error = await process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-        Assert.Equal(1, process.ExitCode);
-        return error;
+        CommandRun run = await CommandRun.OfAsync(new Dictionary<string, string> { [variable] = value }, arguments);
+        Assert.Equal(1, run.ExitCode);
+        return run.Error;
     }
 }

@@ -12,7 +12,7 @@ public sealed class DevelopmentServerTests : IDisposable
     [Fact]
     public void The_server_is_found_next_to_the_CLI_or_in_the_same_build_output()
     {
-        string command = _folder.Of("src/Walrus.Cli/bin/Release/net10.0"), built = _folder.Of("src/Walrus.Server/bin/Release/net10.0");
+        string command = _folder.Of("src/Walrus.Cli/bin/Release"), built = _folder.Of("src/Walrus.Server/bin/Release");
         Directory.CreateDirectory(command);
         Directory.CreateDirectory(built);
         CommandFailedException missing = Assert.Throws<CommandFailedException>(() => DevelopmentServer.Find(command + "/"));

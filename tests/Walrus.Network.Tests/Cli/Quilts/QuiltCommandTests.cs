@@ -52,7 +52,7 @@ public sealed class QuiltCommandTests(LiveNetwork network) : IDisposable
         Assert.Equal($"Warning: '{link}' is left out, because it is a link to a folder.", dry.Error.Trim());
         Assert.Equal(
             [".hidden", "same"],
-            JsonDocument.Parse(dry.Out).RootElement.GetProperty("quiltIndex").EnumerateArray()
+            JsonElement.Parse(dry.Out).GetProperty("quiltIndex").EnumerateArray()
                 .Select(file => file.GetProperty("identifier").GetString()));
     }
 

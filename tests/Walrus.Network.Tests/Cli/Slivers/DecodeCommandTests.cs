@@ -137,7 +137,7 @@ public sealed class DecodeCommandTests
     }
 
     private static IEnumerable<string?> Refused(CliRun run) =>
-        JsonDocument.Parse(run.Out).RootElement.GetProperty("slivers_refused").EnumerateArray().Select(name => name.GetString());
+        JsonElement.Parse(run.Out).GetProperty("slivers_refused").EnumerateArray().Select(name => name.GetString());
 
     private static byte[] Distort(byte[] file, (int Place, byte Value, int Cut)[] changes)
     {

@@ -125,7 +125,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
         Assert.Equal(1, run.ExitCode);
         Assert.Contains($"Error: '{files[0]}': The blob was not stored: too much at once", run.Error, StringComparison.Ordinal);
         Assert.Contains("1 of 2 files were not stored.", run.Error, StringComparison.Ordinal);
-        JsonElement[] results = [.. JsonDocument.Parse(run.Out).RootElement.EnumerateArray()];
+        JsonElement[] results = [.. JsonElement.Parse(run.Out).EnumerateArray()];
         Assert.StartsWith(
             "The blob was not stored", results[0].GetProperty("blobStoreResult").GetProperty("error").GetProperty("errorMsg").GetString(),
             StringComparison.Ordinal);

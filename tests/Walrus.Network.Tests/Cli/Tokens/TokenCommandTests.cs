@@ -27,7 +27,7 @@ public sealed class TokenCommandTests : IDisposable
         string[] parts = run.Out.Trim().Split('.');
         TokenKey key = TokenKey.Parse(Enum.Parse<TokenAlgorithm>(algorithm), Secret);
         Assert.True(key.IsSigned(Encoding.ASCII.GetBytes($"{parts[0]}.{parts[1]}"), Base64Url.DecodeFromChars(parts[2])));
-        JsonElement claims = JsonDocument.Parse(Base64Url.DecodeFromChars(parts[1])).RootElement;
+        JsonElement claims = JsonElement.Parse(Base64Url.DecodeFromChars(parts[1]));
         Assert.Equal(60, claims.GetProperty("exp").GetInt64() - claims.GetProperty("iat").GetInt64());
         Assert.Equal(5, claims.GetProperty("max_epochs").GetInt32());
     }

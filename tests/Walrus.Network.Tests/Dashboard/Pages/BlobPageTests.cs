@@ -1,7 +1,9 @@
 using AngleSharp.Dom;
 using Bunit;
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Forms;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.JSInterop;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Contents;
 using Walrus.Dashboard.Explorer;
@@ -57,6 +59,20 @@ public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)
     {
         IRenderedComponent<Blobs> page = await ShowAsync<Blobs>();
         Assert.Equal("http://localhost:31415", page.FindComponent<BlobUpload>().Instance.Gateway);
+    }
+
+    [Fact]
+    public async Task An_upload_whose_script_fails_says_so_and_can_be_repeated()
+    {
+        JSInterop.SetupModule(static call => call.Identifier == "import").SetupVoid("send", static _ => true)
+            .SetException(new JSException("The token is not a valid header."));
+        IRenderedComponent<BlobUpload> upload = (await ShowAsync<Blobs>()).FindComponent<BlobUpload>();
+        upload.FindComponent<InputFile>().UploadFiles(InputFileContent.CreateFromText("hello", "hello.txt"));
+
+        await upload.Find("form").SubmitAsync(EventArgs.Empty);
+
+        Assert.Contains($"Upload failed. {ScriptFailure.Advice}", upload.Find("[role=status]").TextContent, StringComparison.Ordinal);
+        Assert.False(upload.Find("button[type=submit]").HasAttribute("disabled"));
     }
 
     [Fact]

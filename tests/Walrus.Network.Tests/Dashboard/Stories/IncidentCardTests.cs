@@ -1,4 +1,5 @@
 using Bunit;
+using Bunit.TestDoubles;
 using Walrus.Client.Json;
 using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Stories;
@@ -23,5 +24,22 @@ public sealed class IncidentCardTests : BunitContext
 
         Assert.Equal(incident.Reason, card.Find(".reason").TextContent);
         Assert.Equal(["walrus status"], card.FindAll("code").Select(static code => code.TextContent));
+    }
+
+    [Fact]
+    public async Task The_reasons_disappear_when_the_page_reconnects_as_another_viewer()
+    {
+        TestLedger ledger = new(nodes: 4, shards: 12);
+        ledger.Sync();
+        IncidentBody incident = new("nodes_impaired", "x", 0, EndMs: null, 1, 1, Reason: "A private path.");
+        NetworkView view = new(ledger.Take() with { IncidentsForOwner = [incident] });
+        BunitAuthorizationContext viewer = this.AddAuthorization().SetAuthorized("owner").SetRoles(Owners.Role);
+        IRenderedComponent<IncidentCard> card =
+            Render<IncidentCard>(parameters => parameters.AddCascadingValue(view).Add(static it => it.ShowsReasons, true));
+        Assert.Contains(incident.Reason!, card.Markup, StringComparison.Ordinal);
+
+        viewer.SetNotAuthorized();
+
+        await card.WaitForStateAsync(() => !card.Markup.Contains(incident.Reason!, StringComparison.Ordinal));
     }
 }

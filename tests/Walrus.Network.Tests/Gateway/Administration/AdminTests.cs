@@ -87,14 +87,14 @@ public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<Ad
     }
 
     /// <summary>Returns the fields of each node that do not change over time.</summary>
-    private static string[] Nodes(string answer) => [.. JsonDocument.Parse(answer).RootElement.GetProperty("nodes").EnumerateArray()
+    private static string[] Nodes(string answer) => [.. JsonElement.Parse(answer).GetProperty("nodes").EnumerateArray()
         .Select(
             static node => $"{node.GetProperty("id")} {node.GetProperty("name")} {node.GetProperty("url")} {node.GetProperty("shards")}")];
 
     private async Task<string?> StateOfAsync(int index)
     {
         using HttpResponseMessage answer = await SendAsync(HttpMethod.Get, "nodes");
-        return JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement.GetProperty("nodes")[index]
+        return JsonElement.Parse(await answer.Content.ReadAsStringAsync()).GetProperty("nodes")[index]
             .GetProperty("state").GetString();
     }
 

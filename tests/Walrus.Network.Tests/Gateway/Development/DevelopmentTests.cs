@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
@@ -105,13 +104,13 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
             new Uri(path, UriKind.Relative), body is null ? null : JsonContent.Create(body), TestContext.Current.CancellationToken);
 
     private async Task<JsonElement> InfoAsync() =>
-        JsonDocument.Parse(
-            await _http.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative), TestContext.Current.CancellationToken)).RootElement;
+        JsonElement.Parse(
+            await _http.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative), TestContext.Current.CancellationToken));
 
     private async Task<string?> StateOfAsync(int index)
     {
         string body = await _http.GetStringAsync(new Uri("/dev/v1/nodes", UriKind.Relative), TestContext.Current.CancellationToken);
-        return JsonDocument.Parse(body).RootElement.GetProperty("nodes")[index].GetProperty("state").GetString();
+        return JsonElement.Parse(body).GetProperty("nodes")[index].GetProperty("state").GetString();
     }
 
     /// <summary>

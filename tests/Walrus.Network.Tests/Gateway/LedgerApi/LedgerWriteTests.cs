@@ -23,8 +23,8 @@ public sealed class LedgerWriteTests(GatewayFixture fixture)
         string second = await SubmitJsonAsync(session, burn);
         TransactionEffects third = await session.Ledger.SubmitAsync(burn);
         Assert.Equal(first, second);
-        Assert.Equal(third.Digest.ToString(), JsonDocument.Parse(first).RootElement.GetProperty("digest").GetString());
-        Assert.Equal("100", JsonDocument.Parse(first).RootElement.GetProperty("cost").GetProperty("other").GetString());
+        Assert.Equal(third.Digest.ToString(), JsonElement.Parse(first).GetProperty("digest").GetString());
+        Assert.Equal("100", JsonElement.Parse(first).GetProperty("cost").GetProperty("other").GetString());
         Assert.Equal(900ul, (await session.Ledger.GetAccountAsync(session.Account.Address)).Balance);
     }
 
@@ -72,7 +72,7 @@ public sealed class LedgerWriteTests(GatewayFixture fixture)
             await session.PostAsync(Simulate, session.Account.Sign(reserve).ToBytes(), "application/octet-stream");
         Assert.Equal(
             "300",
-            JsonDocument.Parse(await signed.Content.ReadAsStringAsync()).RootElement.GetProperty("cost")
+            JsonElement.Parse(await signed.Content.ReadAsStringAsync()).GetProperty("cost")
                 .GetProperty("storage").GetString());
         LedgerAccount account = await session.Ledger.GetAccountAsync(session.Account.Address);
         Assert.Equal((1_000_000ul, 0ul, 0), (account.Balance, account.Nonce, account.Objects.Length));

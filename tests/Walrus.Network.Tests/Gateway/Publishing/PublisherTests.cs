@@ -160,7 +160,7 @@ public sealed class PublisherTests(GatewayFixture fixture)
             new Uri(path, UriKind.Relative), new ByteArrayContent(bytes), TestContext.Current.CancellationToken);
         string body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True(answer.IsSuccessStatusCode, body);
-        return JsonDocument.Parse(body).RootElement;
+        return JsonElement.Parse(body);
     }
 
     private static int DecodedLength(string base58)

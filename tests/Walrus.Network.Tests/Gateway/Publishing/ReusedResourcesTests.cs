@@ -145,7 +145,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
             new Uri($"/v1/blobs?{query}", UriKind.Relative), new ByteArrayContent(bytes), TestContext.Current.CancellationToken);
         string body = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True(answer.IsSuccessStatusCode, body);
-        return JsonDocument.Parse(body).RootElement;
+        return JsonElement.Parse(body);
     }
 
     private void AssertLasts(ObjectId id, uint epochs) => Assert.True(fixture.Network.Ledger.Read(machine =>

@@ -25,7 +25,8 @@ public sealed class ServerFailureTests
         new JournalFullException("a folder"),
         new TimeoutException(),
         new StackExchange.Redis.RedisConnectionException(
-            StackExchange.Redis.ConnectionFailureType.UnableToConnect, "It was not possible to connect."),
+            StackExchange.Redis.ConnectionFailureType.UnableToConnect, StackExchange.Redis.CommandFlags.None,
+            "It was not possible to connect."),
         new AggregateException(new SocketException(111)),
     ];
 

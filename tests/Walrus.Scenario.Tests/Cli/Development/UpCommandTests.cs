@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 
 namespace Walrus.Cli.Tests.Development;
@@ -34,12 +35,12 @@ public sealed class UpCommandTests : IDisposable
         Assert.Contains("blob id", await store.StandardOutput.ReadToEndAsync(limit.Token), StringComparison.Ordinal);
         await store.WaitForExitAsync(limit.Token);
         Assert.Equal(0, store.ExitCode);
-        JsonElement upload = JsonDocument.Parse(File.ReadLines(_folder.Of("trace")).Last()).RootElement;
+        JsonElement upload = JsonElement.Parse(File.ReadLines(_folder.Of("trace")).Last());
         Assert.Equal(
             ("PUT", "200"),
             (upload.GetProperty("http.request.method").GetString(), upload.GetProperty("http.response.status_code").GetString()));
 
-        Posix.Terminate(up.Id);
+        up.Signal(PosixSignal.SIGTERM);
         await up.WaitForExitAsync(limit.Token);
         Assert.Equal(0, up.ExitCode);
         using TcpClient gone = new();
@@ -60,7 +61,7 @@ public sealed class UpCommandTests : IDisposable
         while (lines.LastOrDefault() != "}")
             lines.Add(await output.ReadLineAsync(cancellation)
                 ?? throw new InvalidOperationException($"The command ended early: {string.Join('\n', lines)}"));
-        return JsonDocument.Parse(string.Join('\n', lines)).RootElement;
+        return JsonElement.Parse(string.Join('\n', lines));
     }
 
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);

@@ -143,7 +143,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         await Task.WhenAll(network.Nodes.Take(4).Select(node => node.VoteAsync(new(100, 2000, 0, quarter + 1))));
         (await RunAsync("retire", "node-1", "--yes")).AssertFails(1, "Without node-1 the network holds", "Add another node first");
 
-        static string CommitteeOf(string info) => JsonDocument.Parse(info).RootElement.GetProperty("committee").ToString();
+        static string CommitteeOf(string info) => JsonElement.Parse(info).GetProperty("committee").ToString();
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         string replaced = await DoAsync("replace", "node-1", "http://node-9.test:9185", "--capacity", "2GiB");
         Assert.Contains("--node-name node-1 --public-url http://node-9.test:9185", replaced, StringComparison.Ordinal);
         await DoAsync("move", "node-2", "http://node-8.test");
-        JsonElement nodes = JsonDocument.Parse((await _live.RunAsync("status", "--json")).Out).RootElement.GetProperty("nodes");
+        JsonElement nodes = JsonElement.Parse((await _live.RunAsync("status", "--json")).Out).GetProperty("nodes");
         Assert.Equal(
             ("http://node-9.test:9185", "2147483648", "http://node-8.test"),
             (nodes[1].GetProperty("url").GetString(), nodes[1].GetProperty("capacityBytes").GetString(),

@@ -126,7 +126,7 @@ public sealed class OpenNetworkTests
         WalrusNetwork network = await live.GetAsync();
         await network.Holder.StakeAsync(network.Nodes[0], 1_900_000_000_000_000_000);
         CliRun report = await live.RunAsync("node", "add", "http://node-0.test", "--keys", live.WriteKeys(), "--json");
-        int planned = JsonDocument.Parse(report.Out).RootElement.GetProperty("plannedShards").GetInt32();
+        int planned = JsonElement.Parse(report.Out).GetProperty("plannedShards").GetInt32();
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
         Assert.Equal(network.Nodes[0].Weight, planned);
         Assert.InRange(planned, 21, 70);

@@ -38,12 +38,8 @@ internal static class S3Run
     {
         string[] arguments =
             ["-c", $"walrus() {{ dotnet \"$0\" \"$@\"; }}; {script}", Path.Combine(AppContext.BaseDirectory, "walrus.dll")];
-        using Process shell = Process.Start(new ProcessStartInfo(
-            "sh", arguments)
-        { WorkingDirectory = folder, RedirectStandardOutput = true, RedirectStandardError = true })!;
-        string[] said = await Task.WhenAll(shell.StandardOutput.ReadToEndAsync(), shell.StandardError.ReadToEndAsync());
-        await shell.WaitForExitAsync();
-        return new CliRun(shell.ExitCode, said[0], said[1]);
+        CommandRun run = await CommandRun.OfAsync(new ProcessStartInfo("sh", arguments) { WorkingDirectory = folder });
+        return new CliRun(run.ExitCode, run.Out, run.Error);
     }
 
     private static Task<CliRun> OfAsync(TimeProvider clock, string? answer, string[] arguments) => Task.Run(() =>

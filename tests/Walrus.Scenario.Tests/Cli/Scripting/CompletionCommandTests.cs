@@ -29,7 +29,6 @@ public sealed class CompletionCommandTests
             _walrus
             IFS=,; echo "${COMPREPLY[*]}"
             """;
-        using Process bash = Process.Start(new ProcessStartInfo("bash", ["-c", script]) { RedirectStandardOutput = true })!;
-        Assert.Equal(offered, (await bash.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken)).Trim());
+        Assert.Equal(offered, (await Process.RunAndCaptureTextAsync("bash", ["-c", script])).StandardOutput.Trim());
     }
 }

@@ -48,7 +48,7 @@ public sealed class ScrubTests
     private static async Task<JsonElement> ReadScrubAsync(WalrusNetwork network)
     {
         string nodes = await network.Gateway.GetStringAsync(new Uri("/admin/v1/nodes", UriKind.Relative));
-        return JsonDocument.Parse(nodes).RootElement.GetProperty("nodes")[Node].GetProperty("scrub");
+        return JsonElement.Parse(nodes).GetProperty("nodes")[Node].GetProperty("scrub");
     }
 
     private static async Task AssertHealsAsync(WalrusNetwork network, Func<Task> askForScrub)

@@ -59,7 +59,12 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
         File.WriteAllText(this[$"{name}/{name}.cs"], code);
         File.WriteAllText(this[$"{name}/{name}.csproj"], $"""
             <Project Sdk="{sdk}">
-              <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
+              <PropertyGroup>
+                <OutputType>Exe</OutputType>
+                <TargetFramework>{Repository.TargetFramework}</TargetFramework>
+                <AppendTargetFrameworkToOutputPath>false</AppendTargetFrameworkToOutputPath>
+                <ImplicitUsings>enable</ImplicitUsings>
+              </PropertyGroup>
               <ItemGroup><PackageReference Include="{package}" Version="{_version}" />{items}</ItemGroup>
               {ListInputs}
             </Project>
@@ -115,7 +120,7 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
     }
 
     public Task<string> RunProjectAsync(string name, params string[] arguments) =>
-        RunAsync("dotnet", [$"{name}/bin/Debug/net10.0/{Path.GetFileName(name)}.dll", .. arguments]);
+        RunAsync("dotnet", [$"{name}/bin/Debug/{Path.GetFileName(name)}.dll", .. arguments]);
 
     public void Dispose()
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Reflection.PortableExecutable;
+using System.Runtime.InteropServices;
 
 namespace Walrus.Packages.Tests;
 
@@ -62,7 +63,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
     public async Task The_archive_starts_with_its_bundled_runtime()
     {
         string archive = await release.UnpackAsync("linux-x64", _user);
-        string plain = Path.Combine(Repository.Root, "src", "Walrus.Cli", "bin", "Release", "net10.0");
+        string plain = Path.Combine(Repository.Root, "src", "Walrus.Cli", "bin", "Release");
         string runtime = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "..", "..", ".."));
         List<double> ratios = [];
         for (int round = 0; round < 5; round++)
@@ -145,7 +146,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
         await ReadUntilAsync(second, "ready");
 
         // Compute the blob id natively, which checks that the emulated platform computed the same id.
-        string plain = Path.Combine(Repository.Root, "src", "Walrus.Cli", "bin", "Release", "net10.0", "walrus.dll");
+        string plain = Path.Combine(Repository.Root, "src", "Walrus.Cli", "bin", "Release", "walrus.dll");
         string id = await _user.RunAsync("dotnet", plain, "blob-id", "stored", "--n-shards", "10");
         await _user.RunAsync("env", [.. walrus, "read", id, "--out", "read", "--url", Gateway]);
         Assert.Equal(content, await File.ReadAllBytesAsync(_user["read"]));
@@ -178,7 +179,7 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
         string server = Directory.GetDirectories($"/proc/{up.Id}/task").Select(task => File.ReadAllText($"{task}/children")).Max()!.Trim();
         string coreclr = File.ReadLines($"/proc/{server}/maps").First(line => line.EndsWith("libcoreclr.so", StringComparison.Ordinal));
         Assert.Contains(dotnet, coreclr, StringComparison.Ordinal);
-        await _user.RunAsync("kill", $"{up.Id}");
+        up.Signal(PosixSignal.SIGTERM);
         await up.WaitForExitAsync();
         return seconds;
     }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.S3;
 using Walrus.Hosting.Backups;

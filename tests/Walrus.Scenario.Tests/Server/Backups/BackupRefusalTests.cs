@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Configuration;
@@ -6,6 +5,7 @@ using Walrus.Client.Files;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Devices;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Backups;
 
@@ -173,14 +173,8 @@ public sealed class BackupRefusalTests : IAsyncLifetime
         Assert.Contains("server is running", (await _network.TryAsync("restore", "backup", "--replace")).Error, StringComparison.Ordinal);
     }
 
-    private static async Task<string> RunProgramAsync(string program, params string[] arguments)
-    {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-        string output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        Assert.Equal(0, process.ExitCode);
-        return output.Trim();
-    }
+    private static async Task<string> RunProgramAsync(string program, params string[] arguments) =>
+        (await ServerProcess.RunAsync(program, arguments)).Trim();
 
     private async Task UnpackAsync(string name)
     {

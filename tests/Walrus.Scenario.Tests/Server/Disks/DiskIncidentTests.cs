@@ -98,8 +98,7 @@ public sealed class DiskIncidentTests : IAsyncLifetime
     {
         string draft = $"{_server.Services.GetRequiredService<HistoryFolder>().IncidentFile}.new";
         await _server.StopAsync();
-        using (Process mkfifo = Process.Start("mkfifo", [draft]))
-            await mkfifo.WaitForExitAsync();
+        await Process.RunAsync("mkfifo", [draft]);
         // A full pipe blocks its writer, as a hung disk does.
         await using FileStream pipe = new(draft, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
         byte[] filling = new byte[16 * Environment.SystemPageSize];

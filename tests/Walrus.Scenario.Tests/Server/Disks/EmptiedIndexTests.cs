@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Grains.Nodes;
 using Walrus.Server.Tests.Disks.Simulation;

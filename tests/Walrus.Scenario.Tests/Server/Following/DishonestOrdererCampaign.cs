@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;

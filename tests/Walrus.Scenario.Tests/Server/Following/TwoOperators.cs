@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;

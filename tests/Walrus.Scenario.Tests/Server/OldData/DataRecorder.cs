@@ -8,12 +8,9 @@ using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
-/// <summary>
-/// Records the archives in <c>tests/data</c> with a server that is about to be released, so that later releases can be tested on them.
-/// </summary>
-/// <param name="server">The <c>Walrus.Server.dll</c> that writes the data.</param>
+/// <summary>Records the archives in <c>tests/data</c> with a release, so that later releases can be tested on them.</summary>
 /// <param name="output">The folder for the archives.</param>
-internal sealed class DataRecorder(string server, string output)
+internal sealed class DataRecorder(ReleasedPrograms release, string output)
 {
     /// <summary>The first command-line argument, which selects the recorder.</summary>
     public const string Verb = "record";
@@ -25,32 +22,36 @@ internal sealed class DataRecorder(string server, string output)
     private const string ChallengePath = "/v1/challenges/3";
     private const int SentBytes = 200_000;
 
-    private readonly ReleasedPrograms _release = new(server);
-
-    public async Task<int> RunAsync()
+    public static async Task<int> RunAsync(string commit, string output)
     {
-        Directory.CreateDirectory(output);
-        await OldServeTests.RecordAsync(_release, output);
-        await OldCommitLogTests.RecordAsync(_release, output);
-        await OldClusterTests.RecordAsync(_release, output);
-        await OldSiteTests.RecordAsync(_release, output);
-        await OldKeeperTests.RecordAsync(_release, output);
-        await OldDiskTests.RecordAsync(_release, output);
-        await OldHoldTests.RecordAsync(_release, output);
-        await OldMoveTests.RecordAsync(_release, output);
+        await new DataRecorder(await ReleasedPrograms.BuildAsync(commit), Directory.CreateDirectory(output).FullName).RecordAllAsync();
+        return 0;
+    }
+
+    private async Task RecordAllAsync()
+    {
+        await OldSegmentTests.RecordAsync(release, output);
+        await OldHolderTests.RecordAsync(release, output);
+        await OldServeTests.RecordAsync(release, output);
+        await OldCommitLogTests.RecordAsync(release, output);
+        await OldClusterTests.RecordAsync(release, output);
+        await OldSiteTests.RecordAsync(release, output);
+        await OldKeeperTests.RecordAsync(release, output);
+        await OldDiskTests.RecordAsync(release, output);
+        await OldHoldTests.RecordAsync(release, output);
+        await OldMoveTests.RecordAsync(release, output);
         await RecordStoppedAsync();
         await RecordKilledAsync();
         await RecordPostgresAsync();
         await RecordAzureAsync();
-        await new BucketRecorder(_release, output).RunAsync();
-        await new CommitteeRecorder(_release, output).RunAsync();
-        return 0;
+        await new BucketRecorder(release, output).RunAsync();
+        await new CommitteeRecorder(release, output).RunAsync();
     }
 
     private async Task RecordStoppedAsync()
     {
         using OldNetwork network = OldNetwork.Create(OldNetwork.Stopped);
-        await using (ServerProcessHandle process = await _release.StartAsync(network, OldNetwork.Founding))
+        await using (ServerProcessHandle process = await release.StartAsync(network, OldNetwork.Founding))
         {
             await OldBlobs.FillAsync(network, process.Gateway);
             await HoldChallengeAsync(process);
@@ -65,7 +66,7 @@ internal sealed class DataRecorder(string server, string output)
     private async Task RecordKilledAsync()
     {
         using OldNetwork network = OldNetwork.Create(OldNetwork.Killed);
-        await using (ServerProcessHandle process = await _release.StartAsync(network, OldNetwork.Founding))
+        await using (ServerProcessHandle process = await release.StartAsync(network, OldNetwork.Founding))
         {
             await OldBlobs.FillAsync(network, process.Gateway);
             await DevelopmentControls.SetReadPriceAsync(process.Gateway, network.OpenKeys(), ReadPrice);
@@ -85,14 +86,14 @@ internal sealed class DataRecorder(string server, string output)
         await using PostgresServer postgres = new();
         string[] urls =
             [.. Enumerable.Range(network.NodePort, 4).SelectMany(static port => new[] { "--node-url", $"http://127.0.0.1:{port}" })];
-        await _release.RunAsync(
+        await release.RunAsync(
             [
                 "genesis", "--out", network.GenesisFile, "--keys", network.Keys, "--n-shards", "10",
                 "--epoch", OldNetwork.Epoch, "--capacity", "1GB", "--development", .. urls,
             ]);
         Dictionary<string, string> environment = new() { ["ConnectionStrings__walrusdb"] = await postgres.GetConnectionStringAsync() };
         await using (ServerProcessHandle process =
-            await _release.StartAsync(network, ["--genesis", network.GenesisFile, "--journal", "postgres"], environment))
+            await release.StartAsync(network, ["--genesis", network.GenesisFile, "--journal", "postgres"], environment))
         {
             await OldBlobs.FillAsync(network, process.Gateway);
             Assert.Equal(0, await process.TerminateAsync());
@@ -109,7 +110,7 @@ internal sealed class DataRecorder(string server, string output)
         string connection = await azure.GetConnectionStringAsync();
         Dictionary<string, string> environment = new() { ["ConnectionStrings__blobs"] = connection };
         await using (ServerProcessHandle process =
-            await _release.StartAsync(network, [.. OldNetwork.Founding, "--journal", "azure", "--slivers", "azure"], environment))
+            await release.StartAsync(network, [.. OldNetwork.Founding, "--journal", "azure", "--slivers", "azure"], environment))
         {
             await OldBlobs.FillAsync(network, process.Gateway);
             Assert.Equal(0, await process.TerminateAsync());
@@ -158,13 +159,13 @@ internal sealed class DataRecorder(string server, string output)
                 head = await to.AppendAsync(head, [record.Bytes]);
         }
 
-        await using ServerProcessHandle process = await _release.StartAsync(source, []);
+        await using ServerProcessHandle process = await release.StartAsync(source, []);
         string blob = Path.GetFileName(Directory.EnumerateFiles(source.Stored).First());
         await KeepAsync($"/v1/ledger/proofs/blobs/{blob}", "proof.json");
         await KeepAsync("/v1/ledger/genesis", "genesis.json");
         await KeepAsync(ChallengePath, "challenge.json");
         File.Copy(Path.Combine(source.Stored, blob), Path.Combine(files.Stored, blob));
-        await _release.RunAsync(
+        await release.RunAsync(
             "encode", Path.Combine(files.Stored, blob), "--n-shards", "10", "--out", Path.Combine(files.Root, "encoded"));
         await files.PackAsync(output);
 

@@ -47,9 +47,9 @@ internal static class OldAccess
     private static async Task AssertPolicyAsync(S3Probe root, S3Probe alice, S3Probe bob)
     {
         Assert.Equal(Policy.ReplaceLineEndings(), (await root.CallAsync("GET /shared?policy")).ReplaceLineEndings());
-        Assert.Equal("open/page", await ReadAnonymouslyAsync(root, "/shared/open/page"));
-        Assert.Null(await ReadAnonymouslyAsync(root, "/shared/open/secret"));
-        Assert.Null(await ReadAnonymouslyAsync(root, "/shared/inner"));
+        Assert.Equal("open/page", await root.ReadAnonymouslyAsync("/shared/open/page"));
+        Assert.Null(await root.ReadAnonymouslyAsync("/shared/open/secret"));
+        Assert.Null(await root.ReadAnonymouslyAsync("/shared/inner"));
 
         Assert.Equal("inner", await alice.CallAsync("GET /shared/inner"));
         await alice.CallAsync("PUT /shared/new", "new");
@@ -70,16 +70,8 @@ internal static class OldAccess
 
         Assert.Equal("for alice", await alice.CallAsync("GET /granted/for-alice"));
         await bob.AssertDeniedAsync("GET /granted/for-alice");
-        Assert.Equal("for all", await ReadAnonymouslyAsync(root, "/granted/for-all"));
-        Assert.Null(await ReadAnonymouslyAsync(root, "/granted/for-alice"));
+        Assert.Equal("for all", await root.ReadAnonymouslyAsync("/granted/for-all"));
+        Assert.Null(await root.ReadAnonymouslyAsync("/granted/for-alice"));
         Assert.Equal(["alice", "alice", "FULL_CONTROL"], (await alice.CallAsync("GET /granted/by-alice?acl")).ValuesOf("ID", "Permission"));
-    }
-
-    /// <summary>Returns null if anonymous access is forbidden.</summary>
-    private static async Task<string?> ReadAnonymouslyAsync(S3Probe s3, string path)
-    {
-        using HttpClient anonymous = new();
-        using HttpResponseMessage answer = await anonymous.GetAsync(new Uri(s3.Variables["AWS_ENDPOINT_URL"] + path));
-        return answer.StatusCode == HttpStatusCode.Forbidden ? null : await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
     }
 }

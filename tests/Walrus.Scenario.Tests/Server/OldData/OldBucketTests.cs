@@ -33,6 +33,9 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v9", OldNetwork.Buckets, false)]
     [InlineData("v9", OldNetwork.Buckets, true)]
     [InlineData("v9", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
+    [InlineData("v10", OldNetwork.Buckets, false)]
+    [InlineData("v10", OldNetwork.Buckets, true)]
+    [InlineData("v10", OldNetwork.BucketsInPostgres, false, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     public async Task The_buckets_of_an_earlier_version_are_unchanged_after_an_upgrade(string version, string name, bool fromSnapshots)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -52,6 +55,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task A_backup_of_an_earlier_version_restores_its_blobs_and_buckets(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.BackedUp);
@@ -73,6 +77,7 @@ public sealed class OldBucketTests(PostgresServer postgres)
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task Locked_versions_are_restored_from_their_records_and_an_old_receipt_verifies(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Buckets);

@@ -1,5 +1,3 @@
-using System.Net.Http.Json;
-
 namespace Walrus.Server.Tests;
 
 /// <summary>Fills all recorded buckets, and verifies their contents.</summary>

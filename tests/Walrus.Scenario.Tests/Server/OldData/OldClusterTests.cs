@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Text.Json;
 using Walrus.Server.Tests.Recovery;
 using Walrus.Support.Servers;
 
@@ -10,39 +11,76 @@ namespace Walrus.Server.Tests;
 public sealed class OldClusterTests(PostgresServer postgres)
 {
     private const int Hosts = 3, Gateway = 2;
-    private const string SecretFile = "secret.txt";
+    private const string SecretFile = "secret.txt", ReportFile = "report.json";
     private const string Large = "/photos/large", Small = "/photos/small", Deleted = "/photos/deleted";
+    private const string Lost = "/photos/lost", Granted = "/photos/granted";
 
     [Theory]
     [InlineData("v9")]
-    public async Task A_cluster_starts_on_the_database_of_an_earlier_version(string version)
-    {
-        using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Cluster);
-        string database = await postgres.CreateDatabaseAsync($"old_cluster_{version}");
-        await postgres.LoadAsync(database, network.Dump);
+    [InlineData("v10")]
+    public Task A_cluster_starts_on_the_database_of_an_earlier_version(string version) =>
+        UseAsync(version, OldNetwork.Cluster, static (network, _) => AssertServesAsync(DataOf(network, Gateway)));
 
-        HostedServer[] hosts = await Task.WhenAll(Enumerable.Range(0, Hosts).Select(
-            host => HostedServer.StartAsync(ArgumentsOf(network, host, FreePorts.Take()), SettingsOf(network, database))));
-        try
+    [Theory]
+    [InlineData("v10")]
+    public Task A_recovered_cluster_keeps_its_objects_and_the_report_of_its_loss(string version) =>
+        UseAsync(version, OldNetwork.Recovered, static async (network, database) =>
         {
             await AssertServesAsync(DataOf(network, Gateway));
-        }
-        finally
+            await new S3Probe(DataOf(network, Gateway)).CallAsync($"GET {Lost}", expected: HttpStatusCode.NotFound);
+
+            CommandRun again = await CommandRun.OfAsync(CredentialsOf(network, database), "cluster", "recover", "--json");
+            Assert.True(again.ExitCode == 0, again.Error);
+            Assert.Equal(LossOf(await File.ReadAllTextAsync(Path.Combine(network.Root, ReportFile))), LossOf(again.Out));
+        });
+
+    [Theory]
+    [InlineData("v10")]
+    public Task A_private_bucket_still_serves_the_object_that_its_ACL_made_public(string version) =>
+        UseAsync(version, OldNetwork.Recovered, static async (network, _) =>
         {
-            await Task.WhenAll(hosts.Select(static host => host.DisposeAsync().AsTask()));
-        }
-    }
+            using S3Users users = new(DataOf(network, Gateway));
+            await users.VerifyAsync();
+            await AssertOnlyGrantedIsPublicAsync(new S3Probe(DataOf(network, Gateway)));
+        });
 
     internal static async Task RecordAsync(ReleasedPrograms release, string output)
     {
-        using OldNetwork network = OldNetwork.Create(OldNetwork.Cluster);
+        await RecordAsync(release, OldNetwork.Cluster, output, static (network, _, _) => FillAsync(new S3Probe(DataOf(network, Gateway))));
+        await RecordAsync(release, OldNetwork.Recovered, output, FillAndRecoverAsync);
+
+        // The database goes back to before the last snapshot, which therefore replaces its names. The write after that snapshot is lost.
+        async Task FillAndRecoverAsync(OldNetwork network, PostgresServer postgres, string database)
+        {
+            S3Probe root = new(DataOf(network, Gateway));
+            await root.CallAsync("PUT /photos");
+            string older = await postgres.CopyDatabaseAsync(database);
+            await FillBeforeSnapshotAsync(root);
+            await root.CallAsync($"PUT {Lost}", new string('l', S3Users.Large));
+            await postgres.SwapDatabasesAsync(database, older);
+
+            using S3Users users = new(DataOf(network, Gateway));
+            await Until("S3 has noticed the loss", async () => await users.FindAsync("any") == HttpStatusCode.ServiceUnavailable);
+            string report = await release.RunAsync(CredentialsOf(network, database), "cluster", "recover", "--json");
+            await File.WriteAllTextAsync(Path.Combine(network.Root, ReportFile), report);
+            await users.VerifyAsync();
+            await FillAfterSnapshotAsync(root);
+            await root.CallAsync($"PUT {Granted}", ContentOf(Granted), new() { ["x-amz-acl"] = "public-read" });
+            await AssertOnlyGrantedIsPublicAsync(root);
+        }
+    }
+
+    private static async Task RecordAsync(
+        ReleasedPrograms release, string name, string output, Func<OldNetwork, PostgresServer, string, Task> fill)
+    {
+        using OldNetwork network = OldNetwork.Create(name);
         await File.WriteAllTextAsync(Path.Combine(network.Root, SecretFile), Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)));
         await using PostgresServer postgres = new();
-        string database = await postgres.GetConnectionStringAsync();
+        string database = await postgres.CreateDatabaseAsync("walrus");
         ServerProcessHandle[] hosts = await Task.WhenAll(Enumerable.Range(0, Hosts).Select(StartAsync));
         try
         {
-            await FillAsync(new S3Probe(DataOf(network, Gateway)));
+            await fill(network, postgres, database);
             foreach (ServerProcessHandle host in hosts.Reverse())
                 Assert.Equal(0, await host.TerminateAsync());
         }
@@ -51,7 +89,7 @@ public sealed class OldClusterTests(PostgresServer postgres)
             await Task.WhenAll(hosts.Select(static host => host.DisposeAsync().AsTask()));
         }
 
-        await File.WriteAllTextAsync(network.Dump, await postgres.DumpAllAsync());
+        await File.WriteAllTextAsync(network.Dump, await PostgresServer.DumpDatabaseAsync(database));
         await network.PackAsync(output);
 
         Task<ServerProcessHandle> StartAsync(int host)
@@ -61,12 +99,40 @@ public sealed class OldClusterTests(PostgresServer postgres)
         }
     }
 
+    private async Task UseAsync(string version, string name, Func<OldNetwork, string, Task> use)
+    {
+        using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
+        string database = await postgres.CreateDatabaseAsync($"old_cluster_{Guid.NewGuid():N}");
+        await postgres.LoadAsync(database, network.Dump);
+
+        HostedServer[] hosts = await Task.WhenAll(Enumerable.Range(0, Hosts).Select(
+            host => HostedServer.StartAsync(ArgumentsOf(network, host, FreePorts.Take()), SettingsOf(network, database))));
+        try
+        {
+            await use(network, database);
+        }
+        finally
+        {
+            await Task.WhenAll(hosts.Select(static host => host.DisposeAsync().AsTask()));
+        }
+    }
+
     private static async Task FillAsync(S3Probe root)
     {
         await root.CallAsync("PUT /photos");
+        await FillBeforeSnapshotAsync(root);
+        await FillAfterSnapshotAsync(root);
+    }
+
+    private static async Task FillBeforeSnapshotAsync(S3Probe root)
+    {
         await root.CallAsync($"PUT {Large}", ContentOf(Large));
         await root.CallAsync($"PUT {Deleted}", ContentOf(Deleted));
         await root.CallAsync("POST /_walrus/snapshot");
+    }
+
+    private static async Task FillAfterSnapshotAsync(S3Probe root)
+    {
         await root.CallAsync($"PUT {Small}", ContentOf(Small));
         await root.DeleteAsync(Deleted);
     }
@@ -85,6 +151,20 @@ public sealed class OldClusterTests(PostgresServer postgres)
         await users.VerifyAsync();
     }
 
+    private static async Task AssertOnlyGrantedIsPublicAsync(S3Probe root)
+    {
+        Assert.Equal(ContentOf(Granted), await root.ReadAnonymouslyAsync(Granted));
+        Assert.Null(await root.ReadAnonymouslyAsync(Small));
+    }
+
+    private static (DateTimeOffset From, DateTimeOffset Until, long Commits) LossOf(string report)
+    {
+        JsonElement s3 = JsonElement.Parse(report).GetProperty("s3");
+        return (
+            s3.GetProperty("lostFrom").GetDateTimeOffset(), s3.GetProperty("lostUntil").GetDateTimeOffset(),
+            s3.GetProperty("lostCommits").GetInt64());
+    }
+
     private static string DataOf(OldNetwork network, int host) => Path.Combine(network.Root, $"host-{host}");
 
     private static string[] ArgumentsOf(OldNetwork network, int host, int port)
@@ -96,12 +176,14 @@ public sealed class OldClusterTests(PostgresServer postgres)
         return ["--data", DataOf(network, host), "--bind", "127.0.0.1", .. founding, .. role];
     }
 
-    private static Dictionary<string, string> SettingsOf(OldNetwork network, string database) => new()
+    private static Dictionary<string, string> CredentialsOf(OldNetwork network, string database) => new()
     {
         ["Walrus__ClusterSecret"] = File.ReadAllText(Path.Combine(network.Root, SecretFile)),
         ["ConnectionStrings__walrusdb"] = database,
-        ["Orleans__Endpoints__SiloPort"] = $"{FreePorts.Take()}",
     };
+
+    private static Dictionary<string, string> SettingsOf(OldNetwork network, string database) =>
+        new(CredentialsOf(network, database)) { ["Orleans__Endpoints__SiloPort"] = $"{FreePorts.Take()}" };
 
     private static string ContentOf(string path) => string.Concat(Enumerable.Repeat(path, path is Large ? 6000 : 10));
 }

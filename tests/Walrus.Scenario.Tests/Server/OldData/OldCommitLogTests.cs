@@ -32,6 +32,7 @@ public sealed class OldCommitLogTests
 
     [Theory]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task A_killed_server_starts_with_its_objects_and_incidents(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Interrupted);
@@ -48,6 +49,8 @@ public sealed class OldCommitLogTests
     [Theory]
     [InlineData("v9", 0)]
     [InlineData("v9", 2)]
+    [InlineData("v10", 0)]
+    [InlineData("v10", 2)]
     public async Task A_killed_server_is_rebuilt_from_its_commit_log(string version, int lostDisks)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Interrupted);
@@ -67,6 +70,8 @@ public sealed class OldCommitLogTests
     [Theory]
     [InlineData("v9", false)]
     [InlineData("v9", true)]
+    [InlineData("v10", false)]
+    [InlineData("v10", true)]
     public async Task The_disks_still_rebuild_the_server_after_a_first_start_that_was_killed(string version, bool movesMarks)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Interrupted);

@@ -15,6 +15,7 @@ public sealed class OldCommitteeTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task The_committee_of_an_earlier_version_serves_its_blobs_and_stores_a_new_one(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Committee);

@@ -23,6 +23,7 @@ public sealed class OldDiskTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task The_disks_of_an_earlier_version_keep_their_nodes_indexes_and_blobs(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Disks);

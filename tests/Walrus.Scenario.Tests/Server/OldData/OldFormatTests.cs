@@ -39,6 +39,8 @@ public sealed class OldFormatTests
     [InlineData("v8", OldNetwork.Killed)]
     [InlineData("v9", OldNetwork.Stopped)]
     [InlineData("v9", OldNetwork.Killed)]
+    [InlineData("v10", OldNetwork.Stopped)]
+    [InlineData("v10", OldNetwork.Killed)]
     public async Task Slivers_are_found_through_the_old_index_and_pass_verification(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -67,6 +69,7 @@ public sealed class OldFormatTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task Old_key_files_match_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);
@@ -89,6 +92,7 @@ public sealed class OldFormatTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task An_unsettled_voucher_of_an_earlier_version_is_readable(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Killed);
@@ -121,6 +125,8 @@ public sealed class OldFormatTests
     [InlineData("v8", OldNetwork.Killed)]
     [InlineData("v9", OldNetwork.Stopped)]
     [InlineData("v9", OldNetwork.Killed)]
+    [InlineData("v10", OldNetwork.Stopped)]
+    [InlineData("v10", OldNetwork.Killed)]
     public async Task Old_grain_state_refers_only_to_types_that_still_exist(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);
@@ -153,6 +159,7 @@ public sealed class OldFormatTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task An_old_proof_verifies_and_an_old_sliver_folder_decodes(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);
@@ -176,6 +183,7 @@ public sealed class OldFormatTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task An_old_challenge_transcript_verifies(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files);

@@ -20,6 +20,7 @@ public sealed class OldHoldTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task A_hold_from_an_earlier_version_stays_active_and_its_backup_restores_deleted_files(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Held);

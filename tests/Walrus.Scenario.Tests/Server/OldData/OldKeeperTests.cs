@@ -17,6 +17,7 @@ public sealed class OldKeeperTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task A_keeper_loads_its_old_orders_and_settles_a_new_one_on_the_old_contracts(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Keeper);

@@ -34,6 +34,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task A_journal_with_several_segments_has_the_same_entries_as_its_source(string version)
     {
         using OldNetwork files = await OldNetwork.UnpackAsync(version, OldNetwork.Files),
@@ -55,6 +56,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     [Needs(Tool.Postgres)]
     public async Task An_old_PostgreSQL_journal_can_be_read_and_appended_to(string version)
     {
@@ -95,6 +97,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task The_ledgers_store_and_the_event_log_match_the_journal(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Stopped);
@@ -119,6 +122,7 @@ public sealed class OldLedgerFormatTests(PostgresServer postgres)
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task Signed_handovers_and_the_newest_checkpoint_verify_from_the_genesis(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Postgres);

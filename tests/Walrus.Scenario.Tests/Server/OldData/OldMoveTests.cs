@@ -26,6 +26,7 @@ public sealed class OldMoveTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task Objects_are_readable_without_one_disk_and_waiting_events_are_delivered(string version)
     {
         using OldNetwork network = await UnpackAsync(version);
@@ -47,6 +48,7 @@ public sealed class OldMoveTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task Objects_survive_further_moves_and_the_held_backup_restores_deleted_ones(string version)
     {
         using OldNetwork network = await UnpackAsync(version);

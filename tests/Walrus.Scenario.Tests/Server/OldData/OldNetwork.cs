@@ -62,6 +62,15 @@ internal sealed class OldNetwork : IDisposable
     /// <summary>Two storage hosts and a gateway that share a secret. Their whole database is saved as a dump.</summary>
     public const string Cluster = "cluster";
 
+    /// <summary>Such a cluster after <c>walrus cluster recover</c>. Its private bucket serves one object by that object's ACL.</summary>
+    public const string Recovered = "recovered";
+
+    /// <summary>A served server that was killed after its commit log had begun to overwrite a segment.</summary>
+    public const string Reused = "reused";
+
+    /// <summary>A holder's wallet, with stakes, earnings, a withdrawal that has not ended, and a vote on an open proposal.</summary>
+    public const string Holders = "holders";
+
     /// <summary>Files that belong to no running network.</summary>
     public const string Files = "files";
 
@@ -76,7 +85,10 @@ internal sealed class OldNetwork : IDisposable
     private const int NodesAtMost = 10;
 
     private static readonly string[] ByPort =
-        [Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper, Disks, Held, Moved, Served];
+    [
+        Stopped, Killed, Postgres, Azure, Buckets, BucketsInPostgres, BackedUp, Committee, Sites, Keeper, Disks, Held, Moved, Served,
+        Holders,
+    ];
 
     private readonly TemporaryFolder _folder = new();
 

@@ -48,6 +48,10 @@ public sealed class OldNetworkTests(PostgresServer postgres) : IAsyncDisposable
     [InlineData("v9", OldNetwork.Killed)]
     [InlineData("v9", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
     [InlineData("v9", OldNetwork.Azure, Traits = [Needs.Trait, nameof(Tool.Azurite)])]
+    [InlineData("v10", OldNetwork.Stopped)]
+    [InlineData("v10", OldNetwork.Killed)]
+    [InlineData("v10", OldNetwork.Postgres, Traits = [Needs.Trait, nameof(Tool.Postgres)])]
+    [InlineData("v10", OldNetwork.Azure, Traits = [Needs.Trait, nameof(Tool.Azurite)])]
     public async Task Blobs_of_an_earlier_version_are_readable_and_the_network_keeps_working(string version, string name)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, name);

@@ -28,6 +28,7 @@ public sealed class OldServeTests
     [Theory]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task A_served_server_starts_with_the_disks_and_options_that_it_remembers(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Served);
@@ -47,6 +48,8 @@ public sealed class OldServeTests
     [InlineData("v8", true)]
     [InlineData("v9", false)]
     [InlineData("v9", true)]
+    [InlineData("v10", false)]
+    [InlineData("v10", true)]
     public async Task A_served_server_is_rebuilt_from_its_disks(string version, bool losesDisk)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Served);
@@ -68,6 +71,7 @@ public sealed class OldServeTests
     [Theory]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task A_served_server_is_rebuilt_from_its_old_copies_after_a_first_start_that_was_killed(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Served);

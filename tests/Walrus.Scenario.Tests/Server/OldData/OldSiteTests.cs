@@ -17,6 +17,7 @@ public sealed class OldSiteTests
     [InlineData("v7")]
     [InlineData("v8")]
     [InlineData("v9")]
+    [InlineData("v10")]
     public async Task Collections_and_sites_of_an_earlier_release_keep_working_after_an_upgrade(string version)
     {
         using OldNetwork network = await OldNetwork.UnpackAsync(version, OldNetwork.Sites);

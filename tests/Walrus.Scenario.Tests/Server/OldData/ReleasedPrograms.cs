@@ -1,20 +1,13 @@
+using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests;
 
 /// <summary>The server and the CLI of the release whose data is recorded.</summary>
-/// <param name="server">The path of the release's <c>Walrus.Server.dll</c>, in a published folder or a built clone.</param>
-internal sealed class ReleasedPrograms(string server)
+internal sealed class ReleasedPrograms(string server, string command)
 {
-    private string Command
-    {
-        get
-        {
-            string folder = Path.GetDirectoryName(server)!, published = Path.Combine(folder, "walrus.dll");
-            string output = Path.GetRelativePath(Path.Combine(folder, "..", "..", ".."), published);
-            return File.Exists(published) ? published : Path.Combine(folder, "..", "..", "..", "..", "Walrus.Cli", output);
-        }
-    }
+    public static async Task<ReleasedPrograms> BuildAsync(string commit) =>
+        new(await ReleasedServer.BuildAsync(commit), await ReleasedServer.BuildCommandAsync(commit));
 
     public Task<ServerProcessHandle> StartAsync(OldNetwork network, string[] options, Dictionary<string, string>? environment = null)
     {
@@ -27,7 +20,11 @@ internal sealed class ReleasedPrograms(string server)
         ServerProcessHandle.StartAsync(arguments, environment, gatewayPort, server);
 
     /// <summary>Runs <c>walrus</c>, which must succeed, and returns its output.</summary>
-    public Task<string> RunAsync(params string[] arguments) => ServerProcess.RunAsync("dotnet", [Command, .. arguments]);
+    public Task<string> RunAsync(params string[] arguments) => RunAsync(environment: [], arguments);
+
+    /// <inheritdoc cref="RunAsync(string[])"/>
+    public Task<string> RunAsync(Dictionary<string, string> environment, params string[] arguments) => ServerProcess.RunAsync(
+        "env", [.. environment.Select(static variable => $"{variable.Key}={variable.Value}"), "dotnet", command, .. arguments]);
 
     public Task BackUpAsync(OldNetwork network, params string[] options) =>
         ServerProcess.RunAsync("dotnet", [server, "backup", network.Backup, "--data", network.Data, .. options]);

@@ -34,6 +34,14 @@ internal static class S3Calls
         return error.ValueOf("Message");
     }
 
+    /// <summary>Returns null if anonymous access is forbidden.</summary>
+    public static async Task<string?> ReadAnonymouslyAsync(this S3Probe s3, string path)
+    {
+        using HttpClient anonymous = new();
+        using HttpResponseMessage answer = await anonymous.GetAsync(new Uri(s3.Variables["AWS_ENDPOINT_URL"] + path));
+        return answer.StatusCode == HttpStatusCode.Forbidden ? null : await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync();
+    }
+
     /// <summary>Creates an access key, and keeps it in a file of the archive.</summary>
     public static async Task CreateKeyAsync(this OldNetwork network, string file, string query) => await File.WriteAllTextAsync(
         Path.Combine(network.Root, file), await new S3Probe(network.Data).CallAsync($"POST /_walrus/keys?{query}"));

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Walrus.Support.Servers;
 
 namespace Walrus.Server.Tests.Sdk;
 
@@ -22,13 +23,13 @@ internal static class OfficialSdk
         };
         foreach (string argument in arguments)
             start.ArgumentList.Add(argument);
-        return JsonDocument.Parse(await RunAsync(start)).RootElement;
+        return JsonElement.Parse(await RunAsync(start));
     }
 
     /// <summary>Installs the packages if necessary, and returns their folder, which is kept between runs.</summary>
     private static async Task<string> InstallAsync()
     {
-        string folder = Path.Combine(RepositoryFolder(), "artifacts", "sdk");
+        string folder = Path.Combine(Repository.Root, "artifacts", "sdk");
         string modules = Path.Combine(folder, "node_modules");
         if (!File.Exists(Path.Combine(modules, "@mysten", "walrus-wasm", "package.json")))
             await RunAsync(new ProcessStartInfo(
@@ -37,25 +38,9 @@ internal static class OfficialSdk
         return modules;
     }
 
-    private static string RepositoryFolder()
-    {
-        DirectoryInfo? folder = new(AppContext.BaseDirectory);
-        while (folder is not null && !File.Exists(Path.Combine(folder.FullName, "Walrus.Cloud.sln")))
-            folder = folder.Parent;
-        return folder?.FullName ?? throw new InvalidOperationException($"{AppContext.BaseDirectory} is not in the repository.");
-    }
-
     private static async Task<string> RunAsync(ProcessStartInfo start)
     {
-        start.RedirectStandardOutput = true;
-        start.RedirectStandardError = true;
-        using Process process = Process.Start(start)!;
         using CancellationTokenSource limit = new(Limit);
-        Task<string> output = process.StandardOutput.ReadToEndAsync(limit.Token);
-        Task<string> error = process.StandardError.ReadToEndAsync(limit.Token);
-        await process.WaitForExitAsync(limit.Token);
-        return process.ExitCode == 0
-            ? await output
-            : throw new InvalidOperationException($"{start.FileName} ended with {process.ExitCode}: {await error}");
+        return await ServerProcess.RunAsync(start, limit.Token);
     }
 }

@@ -32,12 +32,8 @@ internal static class AlertRules
         try
         {
             await File.WriteAllTextAsync(path, test);
-            using Process promtool = Process.Start(
-                new ProcessStartInfo("promtool", ["test", "rules", path]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-            Task<string> errors = promtool.StandardError.ReadToEndAsync();
-            string output = await promtool.StandardOutput.ReadToEndAsync() + await errors;
-            await promtool.WaitForExitAsync();
-            return promtool.ExitCode == 0 ? "" : output;
+            ProcessTextOutput run = await Process.RunAndCaptureTextAsync("promtool", ["test", "rules", path]);
+            return run.ExitStatus.ExitCode == 0 ? "" : run.StandardOutput + run.StandardError;
         }
         finally
         {

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Walrus.Testing;
 
 namespace Walrus.Server.Tests.Watching;

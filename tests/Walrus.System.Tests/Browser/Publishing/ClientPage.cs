@@ -12,9 +12,7 @@ internal static class ClientPage
     {
         string bundle = Path.Combine(folder.Path, "client.js"), modules = Path.Combine(Package, "node_modules");
         string[] arguments = [$"{Package}/src/index.ts", "--bundle", "--format=esm", "--log-level=error", $"--outfile={bundle}"];
-        using Process esbuild = Process.Start($"{modules}/.bin/esbuild", arguments);
-        await esbuild.WaitForExitAsync();
-        Assert.Equal(0, esbuild.ExitCode);
+        Assert.Equal(0, (await Process.RunAsync($"{modules}/.bin/esbuild", arguments)).ExitCode);
 
         string encoder = $"{modules}/@mysten/walrus-wasm/web/walrus_wasm_bg.wasm";
         Window window = await browser.OpenAsync(gateway);

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Security.Cryptography;
 using Walrus.Client.S3;
 using Walrus.Support.Servers;

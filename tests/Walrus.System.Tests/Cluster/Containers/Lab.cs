@@ -28,7 +28,7 @@ public sealed class Lab : IAsyncLifetime
     internal string[] Enter { get; private set; } = [];
 
     /// <summary>The folder into which release 1.5's source is unpacked by <see cref="LoadRelease15Async"/>.</summary>
-    internal static string Release15Source => Path.Combine(Repository.Root, "artifacts", "releases", ReleasedServer.Release15);
+    internal static string Release15Source => ReleasedServer.SourceOf(ReleasedServer.Release15);
 
     public async ValueTask InitializeAsync()
     {

@@ -7,10 +7,7 @@ internal sealed record ToolRun(int ExitCode, string Output, string Error)
 {
     public static async Task<ToolRun> OfAsync(string program, params string[] arguments)
     {
-        using Process process =
-            Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        Task<string> output = process.StandardOutput.ReadToEndAsync(), error = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return new ToolRun(process.ExitCode, await output, await error);
+        ProcessTextOutput run = await Process.RunAndCaptureTextAsync(program, arguments);
+        return new ToolRun(run.ExitStatus.ExitCode, run.StandardOutput, run.StandardError);
     }
 }

@@ -68,6 +68,7 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     [InlineData(Release13)]
     [InlineData(Release14)]
     [InlineData(Release15)]
+    [InlineData(Release16)]
     public async Task Old_clients_work_on_a_new_network(string release)
     {
         _old = await Release.BuildAsync(release);

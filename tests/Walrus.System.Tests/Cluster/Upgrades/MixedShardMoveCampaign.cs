@@ -9,8 +9,7 @@ namespace Walrus.Cluster.Tests.Upgrades;
 public sealed class MixedShardMoveCampaign(ITestOutputHelper output)
 {
     [Theory]
-    [InlineData(ReleasedServer.Release14)]
-    [InlineData(ReleasedServer.Release15)]
+    [InlineData(ReleasedServer.Release16)]
     public async Task Shards_move_between_old_and_new_releases_in_both_directions(string release)
     {
         await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);

@@ -14,10 +14,8 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     private static readonly TimeSpan Epoch = TimeSpan.FromMinutes(1);
 
     [Theory]
-    [InlineData(ReleasedServer.Release14, Membership.Postgres, false)]
-    [InlineData(ReleasedServer.Release14, Membership.Redis, true)]
-    [InlineData(ReleasedServer.Release15, Membership.Postgres, false)]
-    [InlineData(ReleasedServer.Release15, Membership.Redis, true)]
+    [InlineData(ReleasedServer.Release16, Membership.Postgres, false)]
+    [InlineData(ReleasedServer.Release16, Membership.Redis, true)]
     public async Task A_cluster_keeps_working_during_a_rolling_upgrade(string release, Membership membership, bool gatewaysFirst)
     {
         // With a shared account, an old and a new gateway compete for nonces. Later, two new gateways share the nonces while the orderer
@@ -31,8 +29,7 @@ public sealed class RollingUpgradeTests(PostgresServer postgres, RedisServer red
     }
 
     [Theory]
-    [InlineData(ReleasedServer.Release14)]
-    [InlineData(ReleasedServer.Release15)]
+    [InlineData(ReleasedServer.Release16)]
     public async Task An_upgraded_cluster_can_switch_to_TLS(string release)
     {
         await using ServerCluster cluster = await StartAsync(release, Membership.Postgres, sharesAccount: false);

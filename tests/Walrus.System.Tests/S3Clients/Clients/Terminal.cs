@@ -9,7 +9,7 @@ namespace Walrus.S3.Clients.Tests;
 /// </summary>
 public sealed class Terminal(Place place, bool prefersCurrent) : IDisposable
 {
-    private static readonly string Artifacts = Path.GetFullPath("../../../../../artifacts", AppContext.BaseDirectory);
+    private static readonly string Artifacts = Path.Combine(Repository.Root, "artifacts");
     private static readonly string CurrentClients = Path.Combine(Artifacts, "s3-clients", "bin");
     private static readonly string[] Names = ["plain", "with space", "a+b", "100%", "%2F", "crème brûlée", "海象", "a&b=c;d,e@(f)'~"];
 

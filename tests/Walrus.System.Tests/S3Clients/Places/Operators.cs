@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Amazon.Runtime;
 using Amazon.S3;
 using Walrus.Client.Founding;

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;

@@ -77,8 +77,7 @@ internal sealed class TlsProxy(string folder) : IAsyncDisposable
 
     private async Task RunAsync(params string[] arguments)
     {
-        using var nginx = Process.Start("/usr/sbin/nginx", ["-p", folder, "-c", "nginx.conf", "-e", "log", .. arguments]);
-        await nginx.WaitForExitAsync();
+        ProcessExitStatus nginx = await Process.RunAsync("/usr/sbin/nginx", ["-p", folder, "-c", "nginx.conf", "-e", "log", .. arguments]);
         if (nginx.ExitCode != 0)
             Assert.Fail(await File.ReadAllTextAsync(Path.Combine(folder, "log")));
     }
