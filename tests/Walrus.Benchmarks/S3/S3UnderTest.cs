@@ -56,7 +56,7 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
     /// <summary>Starts a second server with the release that <c>--baseline</c> specifies.</summary>
     public Task<S3UnderTest> StartBaselineAsync() => StartAsync(
         Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15,
-        Options with { Disks = null, Postgres = null, Encoding = Options.Encoding == "compact" ? "compact" : "full" });
+        Options with { Disks = null, Postgres = null });
 
     /// <summary>Throws if any put has fallen back to a full blob, because the figures would then be wrong.</summary>
     public async Task RequireNoFallbackAsync(string bucket)

@@ -22,7 +22,7 @@ public sealed class OldHolderTests
 
         AssertContains(stakes, JsonNode.Parse(await HostedCommand.OutputAsync(["list-staked-wal", "--by-epoch", .. holder])));
         AssertContains(proposals, JsonNode.Parse(await HostedCommand.OutputAsync(["vote", .. holder])));
-        CommandRun again = await HostedCommand.RunAsync(["vote", (string)proposals[0]!["id"]!, "--for", .. holder]);
+        CommandRun again = await HostedCommand.RunAsync(["vote", (string)proposals["proposals"]![0]!["id"]!, "--for", .. holder]);
         Assert.Contains("have voted on this proposal already", again.Error, StringComparison.Ordinal);
 
         await DevelopmentControls.AdvanceAsync(server.Gateway, epochs: 2);
