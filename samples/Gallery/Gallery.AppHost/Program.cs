@@ -12,7 +12,7 @@ var gallery = builder.AddProject<Projects.Gallery>("gallery")
     .WithEnvironment("Gallery__Examples", "examples")
     .WithEnvironment("Gallery__EventToken", token)
     .WithHttpEndpoint().WithHttpHealthCheck("/")
-    .OnResourceReady((ready, _, _) => Console.Out.WriteLineAsync($"Open the gallery: {ready.GetEndpoint("http").Url}"));
+    .OnResourceReady((ready, _, stopping) => Console.Out.WriteLineAsync($"Open the gallery: {ready.GetEndpoint("http").Url}", stopping));
 
 // The gallery deletes a photo's thumbnail when it learns that the photo is gone.
 photos.WithWebhook(gallery.GetEndpoint("http"), "/events", token);

@@ -6,6 +6,6 @@ var chain = storage.AddAnvil("chain");
 builder.AddExecutable("web", "node", "..", "bin/server.js")
     .WithReference(storage).WithReference(chain).WaitFor(chain)
     .WithHttpEndpoint(env: "PORT", isProxied: false).WithHttpHealthCheck("/settings.json")
-    .OnResourceReady((web, _, _) => Console.Out.WriteLineAsync($"Open the collection: {web.GetEndpoint("http").Url}"));
+    .OnResourceReady((web, _, stopping) => Console.Out.WriteLineAsync($"Open the collection: {web.GetEndpoint("http").Url}", stopping));
 
 builder.Build().Run();

@@ -98,42 +98,13 @@ internal sealed partial class IgnoreRules(IEnumerable<string> lines)
     /// <summary>Removes the part of a pattern that stands for one character, and returns whether it matches this one.</summary>
     private static bool TakeMatch(ref ReadOnlySpan<char> pattern, Rune letter)
     {
-        if (pattern[0] == '[' && pattern.IndexOf(']') is > 1 and var close)
-        {
-            bool isInClass = IsInClass(pattern[1..close], letter);
-            pattern = pattern[(close + 1)..];
-            return isInClass;
-        }
+        if (pattern[0] == '[' && LetterClass.TryTake(ref pattern) is { } letters)
+            return letters.Contains(letter);
 
         bool isEscaped = pattern is ['\\', _, ..];
         pattern = isEscaped ? pattern[1..] : pattern;
         Rune wanted = TakeLetter(ref pattern);
         return wanted == letter || (!isEscaped && wanted.Value == '?');
-    }
-
-    private static bool IsInClass(ReadOnlySpan<char> letters, Rune letter) => letters switch
-    {
-        ['!' or '^', .. var rest] => !IsListed(rest, letter),
-        _ => IsListed(letters, letter),
-    };
-
-    private static bool IsListed(ReadOnlySpan<char> letters, Rune letter)
-    {
-        while (!letters.IsEmpty)
-        {
-            Rune first = TakeLetter(ref letters);
-            Rune last = first;
-            if (letters is ['-', _, ..])
-            {
-                letters = letters[1..];
-                last = TakeLetter(ref letters);
-            }
-
-            if (letter >= first && letter <= last)
-                return true;
-        }
-
-        return false;
     }
 
     private static Rune TakeLetter(ref ReadOnlySpan<char> text)

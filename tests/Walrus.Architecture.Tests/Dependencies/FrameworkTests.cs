@@ -26,6 +26,6 @@ public sealed partial class FrameworkTests
         Assert.Contains(expected, Repository.Read(path), StringComparison.Ordinal);
     }
 
-    [GeneratedRegex(@"\bnet\d+\.\d\b")]
+    [GeneratedRegex(@"\bnet\d+\.\d\b|bin/.*\$\(TargetFramework\)")]
     private static partial Regex AnyFramework();
 }

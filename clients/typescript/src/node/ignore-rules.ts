@@ -4,8 +4,25 @@ interface Rule {
   readonly needsFolder: boolean;
 }
 
-// An escaped letter, a class of letters, or any other letter.
-const TOKEN = /\\(.)|\[([!^]?)([^\]]+)\]|./gsu;
+// An escaped letter, a class of letters, or any other letter. The first member of a class may be a closing bracket.
+const TOKEN = /\\(.)|\[([!^]|(?![!^]))((?:\]|(?!\]))(?:\[:[a-z]+:\]|\\.|[^\]\\])*)\]|./gsu;
+const RANGE = /\\?(.)(?:-\\?(.))?/gsu;
+const NAMED_CLASSES = new Map(
+  Object.entries({
+    alnum: '0-9A-Za-z',
+    alpha: 'A-Za-z',
+    blank: ' \t',
+    cntrl: '\x7f\0-\x1f',
+    digit: '0-9',
+    graph: '!-~',
+    lower: 'a-z',
+    print: ' -~',
+    punct: '!-/:-@[-`{-~',
+    space: ' \t-\r',
+    upper: 'A-Z',
+    xdigit: '0-9A-Fa-f',
+  }),
+);
 const SLOPPY_SLASH = /(?<=^!?)\.[/\\]|(?<=[^/!])\\(?![ #!?[\]])/g;
 // This stands for `$`. Before a `$`, V8 skips to where the longest match would start, and counts a class such as `[^/]` as one UTF-16
 // unit. So in Node 26.15, `/a[^/]$/u` misses `a🦭`. Expressions that start with `^`, or have no longest match, are not affected.
@@ -49,8 +66,14 @@ function parseRule(line: string): Rule[] {
 
 function toExpression(name: string): string {
   return name.replace(TOKEN, (token, escaped?: string, negation?: string, letters?: string) => {
-    if (letters !== undefined) return `(?!/)[${negation ? '^' : ''}${letters.replace(/[^-]/gsu, RegExp.escape)}]`;
+    if (letters !== undefined) return `(?!/)[${negation ? '^' : ''}${toRanges(letters)}]`;
     if (token === '*') return '[^/]*';
     return token === '?' ? '[^/]' : RegExp.escape(escaped ?? token);
   });
+}
+
+function toRanges(members: string): string {
+  return members
+    .replace(/\[:([a-z]+):\]/g, (text, name: string) => NAMED_CLASSES.get(name) ?? text)
+    .replace(RANGE, (_, first: string, last: string = first) => `${RegExp.escape(first)}-${RegExp.escape(last)}`);
 }

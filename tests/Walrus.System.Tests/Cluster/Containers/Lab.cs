@@ -79,7 +79,7 @@ public sealed class Lab : IAsyncLifetime
         await RunOutsideAsync($"cd {Release15Source}; dotnet restore src/Walrus.Server; dotnet restore src/Walrus.Cli");
         await RunAsync($"""
             cd {Release15Source}
-            RunAnalyzers=false dotnet publish src/Walrus.Server -t:PublishContainer -p:ContainerImageTag=released-1.5
+            RunAnalyzers=false dotnet publish src/Walrus.Server -t:PublishContainer -p:ContainerImageTag=released-1.5 -p:RollForward=Major
             """);
         return "walrus-server:released-1.5";
     });
