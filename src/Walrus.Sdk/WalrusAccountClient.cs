@@ -3,6 +3,7 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Client.Storing;
+using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
@@ -94,6 +95,7 @@ public sealed partial class WalrusAccountClient
         await _account.NonceLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
+            Backoff backoff = TransactionDelivery.CreateNonceBackoff();
             for (int attempt = 1; ; attempt++)
             {
                 try
@@ -105,6 +107,7 @@ public sealed partial class WalrusAccountClient
                         && attempt < _gateway.Options.MaxAttempts)
                 {
                     // Another process used the nonce, so the transaction was not included in a block and can be signed again.
+                    await backoff.PauseAsync(cancellationToken).ConfigureAwait(false);
                 }
             }
         }
@@ -118,11 +121,19 @@ public sealed partial class WalrusAccountClient
     internal async Task SubmitAllAsync<T>(
         IEnumerable<T> items, Action<TransactionBuilder, T> add, int commandsPerItem, CancellationToken cancellationToken)
     {
-        foreach (T[] some in items.Chunk(TransactionLimits.MaxCommands / commandsPerItem))
+        foreach ((int index, T[] some) in items.Chunk(TransactionLimits.MaxCommands / commandsPerItem).Index())
         {
             TransactionBuilder commands = new();
             Array.ForEach(some, item => add(commands, item));
-            await SubmitAsync(commands, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await SubmitAsync(commands, cancellationToken).ConfigureAwait(false);
+            }
+            catch (WalrusException exception) when (index > 0)
+            {
+                exception.MayHavePaid = true;
+                throw;
+            }
         }
     }
 
@@ -206,23 +217,26 @@ public sealed partial class WalrusAccountClient
             ?? throw new WalrusException(
                 WalrusError.Refused, $"Account {Address} has no WAL. On a development network, `walrus get-wal` supplies some.");
         SignedTransaction transaction =
-            commands.Sign(_verified?.Id ?? new NetworkId(info.NetworkId), _account.Key, account.Nonce, info.Epoch.Plus(1));
-        int sent = 0;
+            commands.SignWithSalt(_verified?.Id ?? new NetworkId(info.NetworkId), _account.Key, account.Nonce, info);
+        TransactionDelivery delivery = new(_gateway.Ledger, transaction);
         try
         {
-            return await _gateway.RequestAsync(
-                async limit =>
-                {
-                    sent++;
-                    TransactionEffects effects = await _gateway.Ledger.SubmitAsync(transaction, limit).ConfigureAwait(false);
-                    return effects.Status.AbortReason is { } reason ? throw new TransactionAbortedException(reason) : transaction.Digest;
-                },
-                cancellationToken).ConfigureAwait(false);
+            await _gateway.RequestAsync(delivery.SendAsync, cancellationToken).ConfigureAwait(false);
+            return transaction.Digest;
+        }
+        catch (OperationCanceledException ex) when (delivery.IsInDoubt)
+        {
+            throw delivery.DescribeCancellation(ex);
+        }
+        catch (WalrusException ex) when (delivery.IsInDoubt)
+        {
+            LedgerApiException doubt = delivery.DescribeDoubt(ex);
+            throw new WalrusException(ex.Error, doubt.Message, doubt) { MayHavePaid = true };
         }
         catch (WalrusException exception)
         {
             // An untrusted gateway may claim that a transaction was rejected even though it submitted it.
-            exception.MayHavePaid = _verified is not null || sent > 1 || exception.Error != WalrusError.Refused;
+            exception.MayHavePaid = _verified is not null || exception.InnerException is TransactionAbortedException { Fee: > 0 };
             throw;
         }
     }

@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ed25519Keypair } from '@mysten/sui/keypairs/ed25519';
 import { Secp256k1Keypair } from '@mysten/sui/keypairs/secp256k1';
+import { toBase58 } from '@mysten/sui/utils';
 import { fundsFor } from '../src/account/keep.ts';
 import { toBlobId } from '../src/encoding/ids.ts';
 import { WalrusAccount, WalrusClient } from '../src/index.ts';
-import { Transaction } from '../src/ledger/transaction.ts';
+import { formatDigest } from '../src/ledger/ids.ts';
+import { addSalt, Transaction } from '../src/ledger/transaction.ts';
 import { Random } from './support/random.ts';
 import { readText } from './support/repository.ts';
 
@@ -39,6 +41,21 @@ test('transactions have the bytes of the specification', () => {
     assert.equal(transaction.toBytes(header).toHex(), withCommand('Transaction'));
     assert.equal(transaction.toBytes({ ...header, maxFee: 500n }).toHex(), withCommand('TransactionWithMaxFee'));
   }
+});
+
+test("a digest has the Sui SDK's text", () => {
+  for (const hex of ['ff'.repeat(32), `0000${'5a'.repeat(30)}`, '00'.repeat(32)]) {
+    assert.equal(formatDigest(Uint8Array.fromHex(hex)), toBase58(Uint8Array.fromHex(hex)));
+  }
+});
+
+test('a salt is one more command, or a slightly lower highest fee where that has enough values', () => {
+  const bytes = new Transaction().toBytes(addSalt(header, undefined)).toHex();
+  assert.match(bytes, /0173[0-9a-f]{32}0{32}$/);
+  assert.equal(addSalt({ ...header, maxFee: 500n }, 10n ** 10n).maxFee, 500n);
+  const [first, second] = [addSalt(header, 10n ** 18n), addSalt(header, 10n ** 18n)];
+  assert.notEqual(first.maxFee, second.maxFee);
+  assert.ok(first.salt === undefined && first.maxFee && first.maxFee <= 10n ** 18n && first.maxFee > 99n * 10n ** 16n);
 });
 
 test('a number that does not fit its field is refused', () => {

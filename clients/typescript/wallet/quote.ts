@@ -1,6 +1,6 @@
 import type { Gateway } from '../src/gateway/gateway.ts';
 import { findAccount, getInfo } from '../src/ledger/queries.ts';
-import type { TransactionHeader } from '../src/ledger/transaction.ts';
+import { addSalt, LEAST_VARIED_FEE, type TransactionHeader } from '../src/ledger/transaction.ts';
 import type { Action } from './actions.ts';
 import { formatWal } from './amounts.ts';
 import { post } from './effects.ts';
@@ -15,7 +15,8 @@ export interface Quote {
 
 /** Has the gateway simulate the action, which needs no signature. */
 export async function getQuote(gateway: Gateway, sender: string, action: Action): Promise<Quote> {
-  const [{ networkId, epoch }, account] = await Promise.all([getInfo(gateway, undefined), findAccount(gateway, sender, 0, undefined)]);
+  const { networkId, epoch, fees } = await getInfo(gateway, undefined);
+  const account = await findAccount(gateway, sender, 0, undefined);
   if (!account?.balance) throw new Refusal(`${NO_WAL} It needs some even for a transaction without a fee.`);
   const header = { networkId, sender, nonce: account.nonce, expiryEpoch: epoch + 1 };
   const effects = await gateway.retries(undefined).run(() => post(gateway, 'simulate', action.transaction.toBytes(header)));
@@ -24,12 +25,14 @@ export async function getQuote(gateway: Gateway, sender: string, action: Action)
   const storage = effects.cost.storage + effects.cost.write;
   const fee = effects.cost.other - (action.amount ?? 0n);
   // Fees move with every block, so the signature allows some rise. A network without fees refuses a limit.
-  const maxFee = fee > 0n ? 2n * fee : undefined;
+  const limit = 2n * fee > LEAST_VARIED_FEE ? 2n * fee : LEAST_VARIED_FEE;
+  const salted = addSalt({ ...header, maxFee: fee > 0n ? limit : undefined }, fees?.defaultMaxFee);
+  const { maxFee } = salted;
   const costs: Quote['costs'] = [
     ...(storage > 0n ? [["Storage, at today's price", formatWal(storage)] as const] : []),
     ['Fee', maxFee === undefined ? 'none' : `${formatWal(fee)}, and at most ${formatWal(maxFee)}`],
   ];
   const isEmptied = action.amount !== undefined && account.balance - effects.cost.other <= (maxFee ?? 0n);
   const warning = isEmptied ? ' This empties the wallet, which needs some WAL to vote or to withdraw.' : '';
-  return { header: { ...header, maxFee }, effect: action.describe(effects) + warning, costs };
+  return { header: salted, effect: action.describe(effects) + warning, costs };
 }

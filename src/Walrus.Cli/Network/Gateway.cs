@@ -3,6 +3,7 @@ using Walrus.Client.Files;
 using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Parameters;
+using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Network;
 
@@ -39,12 +40,15 @@ internal sealed class Gateway : IDisposable
     public static int Run(Func<CancellationToken, Task> work)
     {
         using Interruption interruption = new();
+        TransactionDigest? applied = null;
+        TransactionDelivery.Observer.Value = digest => applied = digest;
         try
         {
             work(interruption.Token).GetAwaiter().GetResult();
             return ExitCodes.Done;
         }
-        catch (Exception ex) when (NetworkFailure.Explain(ex) is { } explained)
+        catch (Exception ex)
+            when ((applied is { } last ? NetworkFailure.ExplainAfter(last, ex) : NetworkFailure.Explain(ex)) is { } explained)
         {
             throw explained;
         }

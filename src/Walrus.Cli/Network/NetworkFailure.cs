@@ -6,6 +6,7 @@ using Walrus.Client.Payments;
 using Walrus.Client.Storing;
 using Walrus.Client.Text;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Transactions;
 using Walrus.Sdk;
 
 namespace Walrus.Cli.Network;
@@ -13,6 +14,8 @@ namespace Walrus.Cli.Network;
 /// <summary>Converts network errors to messages that tell the user what failed, whether WAL was spent, and what to run next.</summary>
 internal static class NetworkFailure
 {
+    private const string NothingSpent = "Nothing was spent";
+
     private const string NotReached =
         "Is the network running? `walrus up` starts one on this machine. Choose another gateway with --url or WALRUS_URL.";
 
@@ -20,6 +23,34 @@ internal static class NetworkFailure
     /// Converts a network exception to an error for the user, or returns null if the exception is not related to the network.
     /// </summary>
     public static CommandFailedException? Explain(Exception exception) => exception switch
+    {
+        LedgerApiException { Reason: LedgerApiException.OutcomeUnknown } unknown =>
+            new(unknown.Message, "Look it up there, or check `walrus balance`, before you run the command again."),
+        OperationCanceledException { InnerException: LedgerApiException { Reason: LedgerApiException.OutcomeUnknown } unknown } =>
+            Explain(unknown),
+        WalrusException { MayHavePaid: true } paid when ExplainCause(paid) is { } explained =>
+            new(explained.Message, explained.Next.Replace(NothingSpent, "WAL may have been spent", StringComparison.Ordinal)),
+        _ => ExplainCause(exception),
+    };
+
+    /// <summary>Explains a failure that followed a successful transaction. Returns null to keep a command's own account of it.</summary>
+    public static CommandFailedException? ExplainAfter(TransactionDigest applied, Exception exception)
+    {
+        if (exception is CommandFailedException own && !own.Next.Contains(NothingSpent, StringComparison.Ordinal))
+            return null;
+        return ExplainAny(exception) is not { } explained ? null : new CommandFailedException(
+            explained.Message,
+            $"Before this failure, transaction {applied} took effect, so check its result before you run the command again. "
+            + explained.Next.Replace(NothingSpent, "Nothing more was spent", StringComparison.Ordinal));
+    }
+
+    /// <summary>
+    /// Converts a network or local exception to an error for the user, or returns null if it indicates a bug in this program.
+    /// </summary>
+    public static CommandFailedException? ExplainAny(Exception exception) =>
+        Explain(exception) ?? (Failure.Explain(exception) is { } known ? new CommandFailedException(known.Message, known.Next) : null);
+
+    private static CommandFailedException? ExplainCause(Exception exception) => exception switch
     {
         WalrusException { InnerException: InvalidManifestException } invalid =>
             new(invalid.Message, "Check the id, or choose another gateway with --url."),
@@ -39,11 +70,9 @@ internal static class NetworkFailure
         LedgerApiException or GatewayUnreachableException when ConnectionFailure.AdviseOnTls(exception) is not null =>
             new(exception.Message, "Or choose another gateway with --url or WALRUS_URL."),
         LedgerApiException { Code: null } silent => new(silent.Message, NotReached),
-        LedgerApiException { Reason: "OUTCOME_UNKNOWN" } unknown =>
-            new(unknown.Message, "The transaction may have gone through. Check its result before you run the command again."),
         LedgerApiException { Reason: { } reason } refused => LedgerFailure.Find(reason)
-            ?? new($"{refused.Message} ({reason})", "Nothing was spent. Check the options of the command, or try again later."),
-        LedgerApiException refused => new(refused.Message, "Nothing was spent. Check the options of the command, or try again later."),
+            ?? new($"{refused.Message} ({reason})", "Check the options of the command, or try again later."),
+        LedgerApiException refused => new(refused.Message, "Check the options of the command, or try again later."),
         TransactionAbortedException refused => LedgerFailure.Explain(refused),
         StoreRefusedException refused => StoreRefusal.Explain(refused),
         StoreInterruptedException broken =>
@@ -57,12 +86,6 @@ internal static class NetworkFailure
             new(failed.Message, "Deposits that were not spent stay in the read balance: `walrus read-balance show`."),
         _ => null,
     };
-
-    /// <summary>
-    /// Converts a network or local exception to an error for the user, or returns null if it indicates a bug in this program.
-    /// </summary>
-    public static CommandFailedException? ExplainAny(Exception exception) =>
-        Explain(exception) ?? (Failure.Explain(exception) is { } known ? new CommandFailedException(known.Message, known.Next) : null);
 }
 
 /// <summary>Explains why a gateway did not store a blob, what has already been paid, and what the user can do.</summary>

@@ -1,3 +1,4 @@
+using Walrus.Client.Work;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
@@ -10,29 +11,54 @@ namespace Walrus.Client.Ledger;
 /// <param name="account">The account. The caller disposes it.</param>
 public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
 {
-    private const int Attempts = 3;
+    private const int MaxSignings = 16, MaxSends = 6;
 
-    /// <summary>Signs and submits a transaction with these commands.</summary>
+    /// <summary>Signs and submits a transaction with these commands. If an answer is lost, it sends the same bytes again.</summary>
     /// <exception cref="TransactionAbortedException">The ledger aborted the transaction.</exception>
-    /// <exception cref="LedgerApiException">The ledger cannot be reached, or rejected the transaction.</exception>
+    /// <exception cref="LedgerApiException">
+    /// The ledger cannot be reached, or rejected the transaction. If the reason is <c>OUTCOME_UNKNOWN</c>, it may have taken effect.
+    /// </exception>
     public async Task<TransactionEffects> SubmitAsync(TransactionBuilder commands, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(commands);
+        Backoff backoff = TransactionDelivery.CreateNonceBackoff();
         for (int attempt = 1; ; attempt++)
         {
             LedgerInfo info = await ledger.GetInfoAsync(cancellation).ConfigureAwait(false);
             ulong nonce = (await ledger.GetAccountAsync(account.Address, limit: 1, cancellation: cancellation).ConfigureAwait(false)).Nonce;
-            SignedTransaction transaction = commands.Sign(new NetworkId(info.NetworkId), account, nonce, info.Epoch.Plus(1));
+            TransactionDelivery delivery = new(ledger, commands.SignWithSalt(new NetworkId(info.NetworkId), account, nonce, info));
             try
             {
-                TransactionEffects effects = await ledger.SubmitAsync(transaction, cancellation).ConfigureAwait(false);
-                return effects.Status.AbortReason is { } abort
-                    ? throw new TransactionAbortedException(abort) { Fee = effects.Cost.Other }
-                    : effects;
+                return await DeliverAsync(delivery, cancellation).ConfigureAwait(false);
             }
-            catch (LedgerApiException ex) when (ex.Reason == Reason.EWrongNonce && attempt < Attempts)
+            catch (LedgerApiException ex) when (delivery.IsInDoubt)
+            {
+                throw delivery.DescribeDoubt(ex);
+            }
+            catch (OperationCanceledException ex) when (delivery.IsInDoubt)
+            {
+                throw delivery.DescribeCancellation(ex);
+            }
+            catch (LedgerApiException ex) when (ex.Reason == Reason.EWrongNonce && attempt < MaxSignings)
             {
                 // Another transaction used the nonce. This one was not included in a block, so signing it again cannot spend twice.
+                await backoff.PauseAsync(cancellation).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static async Task<TransactionEffects> DeliverAsync(TransactionDelivery delivery, CancellationToken cancellationToken)
+    {
+        Backoff backoff = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(4), TimeProvider.System);
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await delivery.SendAsync(cancellationToken).ConfigureAwait(false);
+            }
+            catch (LedgerApiException) when (delivery.IsInDoubt && attempt < MaxSends)
+            {
+                await backoff.PauseAsync(cancellationToken).ConfigureAwait(false);
             }
         }
     }

@@ -11,6 +11,9 @@ public sealed class LedgerApiException : Exception
     /// </summary>
     public const string NotAGateway = "NOT_A_GATEWAY";
 
+    /// <summary>The <see cref="Reason"/> if a transaction was sent, and may or may not have taken effect.</summary>
+    internal const string OutcomeUnknown = "OUTCOME_UNKNOWN";
+
     internal LedgerApiException(Uri? server, string sign)
         : base($"{server?.GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped)} is not a Walrus gateway: {sign}. "
             + "The dashboard, S3 and the storage nodes have ports of their own; a gateway's default port is 31415.") =>
@@ -31,5 +34,5 @@ public sealed class LedgerApiException : Exception
     /// <summary>
     /// The code to switch on, such as <c>EWrongNonce</c> or <c>OBJECT_NOT_FOUND</c>, if the response had an error envelope.
     /// </summary>
-    public string? Reason { get; }
+    public string? Reason { get; internal init; }
 }

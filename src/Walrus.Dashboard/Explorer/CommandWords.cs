@@ -1,3 +1,4 @@
+using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Ledger.Commands;
@@ -26,7 +27,8 @@ public static class CommandWords
         // A transaction that stores a blob starts by buying storage, but its main command is the registration.
         main ??= transaction.Commands.FirstOrDefault(static command => command is RegisterBlob or RegisterPooledBlob)
             ?? transaction.Commands[0];
-        string others = transaction.Commands.Length > 1 ? $" (+{Words.Count(transaction.Commands.Length - 1, "command")})" : "";
+        int more = transaction.Commands.Count(static command => !command.IsSalt()) - 1;
+        string others = more > 0 ? $" (+{Words.Count(more, "command")})" : "";
         return $"{transaction.Sender} {Describe(main)}{others}";
     }
 
@@ -151,6 +153,7 @@ public static class CommandWords
         CommitUpgrade c => $"commits upgrade {Words.Ends(c.Digest.ToString())}",
         MigrateUpgrade => $"migrates the state to the new version",
         EmergencyUpgrade c => $"authorizes upgrade {Words.Ends(c.Digest.ToString())} without votes",
+        CleanUpUpgrade c when c.IsSalt() => $"adds random bytes, which tell this transaction from an equal one",
         CleanUpUpgrade c => $"removes votes for upgrade {Words.Ends(c.Digest.ToString())}",
         BurnCapability c => $"burns capability {c.Capability}",
         UpdateProtocolVersion c => $"announces a new protocol version as {c.Node}",

@@ -14,6 +14,11 @@ namespace Walrus.Ledger.Fees;
 /// </summary>
 internal static class Duties
 {
+    /// <summary>Checks without the state whether the transaction has the commands of a duty. With one more, it would be none.</summary>
+    public static bool MayBeOne(Transaction transaction) => transaction.Commands is [ProcessSubsidies, InitiateEpochChange]
+        or [EpochSyncDone or DeclareRepair or RevealNonce or CommitAnswers or DisputeAnswers or ProposeChange or VoteOnChange]
+        or [VotingEnd or InitiateEpochChange or OpenChallenge or ForceSyncDone];
+
     /// <summary>Checks whether the transaction is a single duty command that the sender may send on behalf of a committee member.</summary>
     public static bool IsMembers(LedgerState state, Transaction transaction) => transaction.Commands switch
     {

@@ -26,7 +26,6 @@ public sealed class UnsentCommandTests
         ["CertifyDenyList"] = DenyLists,
         ["CertifyPooledBlob"] = Pools,
         ["CleanUpSlashing"] = "Old votes count for nothing, and the next vote against the same node replaces them.",
-        ["CleanUpUpgrade"] = Upgrades,
         ["CommitUpgrade"] = Upgrades,
         ["CreateBucket"] = Pools,
         ["CreatePool"] = Pools,

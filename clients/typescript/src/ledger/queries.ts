@@ -19,6 +19,7 @@ const infoFields = json.record({
   nShards: json.count,
   prices: json.record({ storagePricePerUnit: json.amount, readPricePerMib: json.optional(json.amount) }),
   head: json.record({ time: json.time }),
+  fees: json.optional(json.record({ storeFee: json.amount, defaultMaxFee: json.amount })),
 });
 
 export function getInfo(gateway: Gateway, signal: AbortSignal | undefined): Promise<ReturnType<typeof infoFields>> {

@@ -5,9 +5,9 @@ import { demand, parsing, WalrusError } from '../errors.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import type { Signer, WalrusClientOptions } from '../options.ts';
 import type { Calendar } from './calendar.ts';
-import { addressOf } from './ids.ts';
-import { findAccount } from './queries.ts';
-import { MAX_COMMANDS, Transaction } from './transaction.ts';
+import { addressOf, formatDigest } from './ids.ts';
+import { findAccount, getInfo } from './queries.ts';
+import { addSalt, MAX_COMMANDS, Transaction } from './transaction.ts';
 
 const MAX_EFFECTS_BYTES = 4 << 20;
 const BINARY = { 'Content-Type': 'application/octet-stream', Accept: 'application/octet-stream' };
@@ -76,14 +76,14 @@ export class Sender {
   async #signAndSend(transaction: Transaction, signal: AbortSignal | undefined): Promise<Uint8Array> {
     const { gateway, options } = this.#network;
     for (let attempt = 1; ; attempt++) {
-      const { networkId, calendar } = await this.#network.getState(signal);
+      const [{ networkId, calendar }, { fees }] = await Promise.all([this.#network.getState(signal), getInfo(gateway, signal)]);
       const account = await findAccount(gateway, this.address, this.#height, signal);
       if (!account?.balance) {
         const advice = 'On a development network, `walrus get-wal` supplies some.';
         throw new WalrusError('Refused', `Account ${this.address} has no WAL. ${advice}`, { reason: 'EInsufficientBalance' });
       }
       const header = { networkId, sender: this.address, nonce: account.nonce, expiryEpoch: calendar.epoch + 1, maxFee: options.maxFee };
-      const { digest, bytes } = await transaction.sign(header, this.#signer);
+      const { digest, bytes } = await transaction.sign(addSalt(header, fees?.defaultMaxFee), this.#signer);
       try {
         await this.#send(bytes, digest, signal);
         return digest;
@@ -98,24 +98,45 @@ export class Sender {
   /** Retries repeat the same bytes, which the ledger applies once. */
   async #send(body: Bytes, digest: Uint8Array, signal: AbortSignal | undefined): Promise<void> {
     const { gateway, options } = this.#network;
-    let sent = 0;
+    // A refusal settles nothing after an unanswered attempt, which may have reached the ledger, or may still do so.
+    let isInDoubt = false;
     try {
       const effects = await gateway.retries(signal).run(async () => {
-        sent++;
-        return (await gateway.send('v1/ledger/transactions', { method: 'POST', headers: BINARY, body, signal })).bytes(MAX_EFFECTS_BYTES);
+        try {
+          const answer = await gateway.send('v1/ledger/transactions', { method: 'POST', headers: BINARY, body, signal });
+          return await answer.bytes(MAX_EFFECTS_BYTES);
+        } catch (error) {
+          isInDoubt ||= !isRefusal(error);
+          throw error;
+        }
       });
+      isInDoubt = true;
       const { height, reason } = parsing('VerificationFailed', "The gateway's response", () => readOutcome(effects, digest));
+      isInDoubt = false;
       this.#height = Math.max(this.#height, height);
       if (reason !== undefined) throw new WalrusError('Refused', `The ledger aborted the transaction: ${reason}.`, { reason });
     } catch (error) {
+      if (!(error instanceof WalrusError)) throw error;
+      const failure = isInDoubt ? describeDoubt(formatDigest(digest), error) : error;
       // An aborted transaction pays its fee, and an untrusted gateway may deny one that it has ordered.
-      if (error instanceof WalrusError) {
-        const isDoubted = error.reason === 'EWrongNonce' ? !options.trustGateway : options.trustedGenesis !== undefined;
-        error.mayHavePaid = isDoubted || sent > 1 || error.code !== 'Refused' || error.status === undefined;
-      }
-      throw error;
+      const isDistrusted = error.reason === 'EWrongNonce' ? !options.trustGateway : options.trustedGenesis !== undefined;
+      failure.mayHavePaid = isInDoubt || isDistrusted || error.status === undefined;
+      throw failure;
     }
   }
+}
+
+/** Whether an answer says that this attempt had no effect. The effects of an expired transaction are forgotten. */
+function isRefusal(error: unknown): boolean {
+  if (!(error instanceof WalrusError) || error.reason === 'EExpiredTransaction') return false;
+  const status = error.status ?? 0;
+  return error.reason === 'LEDGER_JOURNAL_FULL' || (status >= 400 && status < 500 && status !== 408);
+}
+
+function describeDoubt(digest: string, cause: WalrusError): WalrusError {
+  const advice = `It may have taken effect, or may still do so. The dashboard then shows it at /ledger/transactions/${digest}.`;
+  const message = `The outcome of transaction ${digest} is unknown. ${cause.message.replace(/\.$/, '')}. ${advice}`;
+  return new WalrusError(cause.code, message, { cause, reason: 'OUTCOME_UNKNOWN' });
 }
 
 function readOutcome(effects: Uint8Array, digest: Uint8Array): { height: number; reason: string | undefined } {

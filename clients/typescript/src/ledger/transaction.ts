@@ -15,6 +15,23 @@ export interface TransactionHeader {
   readonly nonce: number;
   readonly expiryEpoch: number;
   readonly maxFee?: bigint | undefined;
+  readonly salt?: Uint8Array;
+}
+
+/** A highest fee from this amount up has enough values to serve as a salt. */
+export const LEAST_VARIED_FEE = 1_000_000n;
+
+/**
+ * Makes a transaction differ from that of another process with the same commands and nonce (ledger format 2). Equal bytes would be
+ * applied once, and both senders would take that one outcome for their own. Only a network that charges fees has a default highest fee.
+ */
+export function addSalt(header: TransactionHeader, defaultMaxFee: bigint | undefined): TransactionHeader {
+  const salt = new Uint8Array(32);
+  crypto.getRandomValues(salt.subarray(0, 16));
+  const limit = header.maxFee ?? defaultMaxFee ?? 0n;
+  if (defaultMaxFee === undefined || limit < LEAST_VARIED_FEE) return { ...header, salt };
+  // Varying the highest fee keeps a renewal in its lane, which one more command would not.
+  return { ...header, maxFee: limit - (new DataView(salt.buffer).getBigUint64(0) % (limit / 100n)) };
 }
 
 /** Collects commands that take effect together or not at all (ledger format 2 and 8). Those that create an object return its number. */
@@ -75,9 +92,13 @@ export class Transaction {
     this.#add(119, stake).objectId(proposal).bool(support);
   }
 
-  toBytes({ networkId, sender, nonce, expiryEpoch, maxFee }: TransactionHeader): Bytes {
+  toBytes({ networkId, sender, nonce, expiryEpoch, maxFee, salt }: TransactionHeader): Bytes {
+    const isSalted = salt !== undefined && this.#count < MAX_COMMANDS;
     const writer = new BcsWriter().u8(maxFee === undefined ? 1 : 2);
-    writer.objectId(networkId).objectId(sender).u64(nonce).u32(expiryEpoch).uleb(this.#count).fixed(this.#commands.toBytes());
+    writer.objectId(networkId).objectId(sender).u64(nonce).u32(expiryEpoch);
+    writer.uleb(this.#count + Number(isSalted)).fixed(this.#commands.toBytes());
+    // Removing the votes for an upgrade that nobody has proposed does nothing, and any account may do it.
+    if (isSalted) writer.uleb(115).fixed(salt);
     return (maxFee === undefined ? writer : writer.u64(maxFee)).toBytes();
   }
 

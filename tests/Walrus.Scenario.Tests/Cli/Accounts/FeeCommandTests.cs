@@ -44,6 +44,8 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
         (await live.RunAsync([.. extend, "1", "--max-fee", "0.000000001"])).AssertFails(1, "(EFeeBelowFloor)", "Nothing was spent");
         (await live.RunAsync([.. extend, "99"])).AssertFails(1, "(EInvalidEpochsAhead)", "Only the fee of 14 FROST was spent");
 
+        await CheckTwinsAsync(live, ObjectId.Parse(id), [.. extend, "1"]);
+        await CheckTwinsAsync(live, ObjectId.Parse(id), [.. extend, "1", "--max-fee", "0.00000005"]);
         await CheckClientAsync(network);
         await network.Clock.AdvanceEpochsAsync(1);
         await network.AssertConservedAsync();
@@ -76,6 +78,16 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
 
         string[] blob = ["--blob-id", $"{default(BlobId)}", "--root-hash", new string('0', 64), "--size", "1"];
         (await live.RunAsync(["register", .. blob, .. stingy])).AssertFails(1, "(EFeeBelowFloor)");
+    }
+
+    private static async Task CheckTwinsAsync(LiveNetwork live, ObjectId blob, string[] extend)
+    {
+        WalrusNetwork network = await live.GetAsync();
+        Epoch end = network.Ledger.Read(machine => machine.FindBlobObject(blob)!.End);
+
+        await TransactionProxy.RunWithTwinAsync(live, extend);
+
+        Assert.Equal(end.Plus(2), network.Ledger.Read(machine => machine.FindBlobObject(blob)!.End));
     }
 
     private static async Task CheckClientAsync(WalrusNetwork network)

@@ -1,0 +1,69 @@
+using System.Net;
+using Walrus.Client.Work;
+using Walrus.Ledger.Errors;
+using Walrus.Ledger.Transactions;
+
+namespace Walrus.Client.Ledger;
+
+/// <summary>
+/// Sends one signed transaction, as often as its caller likes, and keeps track of what is known of it. Its effects settle it. A refusal
+/// settles it only if no earlier attempt is unanswered, because that attempt may have reached the ledger, or may still do so.
+/// </summary>
+internal sealed class TransactionDelivery(LedgerClient ledger, SignedTransaction transaction)
+{
+    private const string JournalFull = "LEDGER_JOURNAL_FULL";
+
+    /// <summary>Learns of each transaction that succeeds in this flow of control, whichever client has sent it.</summary>
+    public static AsyncLocal<Action<TransactionDigest>?> Observer { get; } = new();
+
+    /// <summary>Whether the ledger may have applied the transaction without this client having its effects.</summary>
+    public bool IsInDoubt { get; private set; }
+
+    /// <summary>Creates the pauses after which a sender signs again if another transaction has taken its nonce.</summary>
+    public static Backoff CreateNonceBackoff() => new(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(500), TimeProvider.System);
+
+    /// <summary>Makes one attempt.</summary>
+    /// <exception cref="TransactionAbortedException">The ledger aborted the transaction.</exception>
+    public async Task<TransactionEffects> SendAsync(CancellationToken cancellationToken)
+    {
+        bool wasInDoubt = IsInDoubt;
+        IsInDoubt = true;
+        try
+        {
+            TransactionEffects effects = await ledger.SubmitAsync(transaction, cancellationToken).ConfigureAwait(false);
+            IsInDoubt = false;
+            if (effects.Status.AbortReason is { } reason)
+                throw new TransactionAbortedException(reason) { Fee = effects.Cost.Other };
+            Observer.Value?.Invoke(transaction.Digest);
+            return effects;
+        }
+        catch (LedgerApiException ex) when (IsRefusal(ex))
+        {
+            IsInDoubt = wasInDoubt;
+            throw;
+        }
+    }
+
+    /// <summary>Creates the error of a sender that gives up while the transaction is in doubt.</summary>
+    public LedgerApiException DescribeDoubt(Exception cause) => new(
+        $"The outcome of transaction {transaction.Digest} is unknown. {cause.Message.TrimEnd('.')}. "
+        + $"It may have taken effect, or may do so until epoch {transaction.Transaction.Expiry} ends. "
+        + $"The dashboard then shows it at /ledger/transactions/{transaction.Digest}.",
+        cause)
+    { Reason = LedgerApiException.OutcomeUnknown };
+
+    /// <summary>Adds to a cancellation that the transaction is in doubt.</summary>
+    public OperationCanceledException DescribeCancellation(OperationCanceledException cause)
+    {
+        LedgerApiException doubt = DescribeDoubt(cause);
+        return new OperationCanceledException(doubt.Message, doubt, cause.CancellationToken);
+    }
+
+    /// <summary>Whether an answer says that this attempt had no effect. The effects of an expired transaction are forgotten.</summary>
+    private static bool IsRefusal(LedgerApiException answer) => answer switch
+    {
+        { Reason: Reason.EExpiredTransaction or LedgerApiException.NotAGateway } or { Code: HttpStatusCode.RequestTimeout } => false,
+        { Reason: JournalFull } or { Code: >= HttpStatusCode.BadRequest and < HttpStatusCode.InternalServerError } => true,
+        _ => false,
+    };
+}
