@@ -23,7 +23,8 @@ internal static class SendWalCommand
             .Signs(console, async (session, parsed, cancellationToken) =>
             {
                 ulong frost = parsed.Frost(amount)!.Value;
-                await session.SubmitAsync([new TransferWal(Address.Parse(parsed.GetValue(recipient)!), frost)], cancellationToken);
+                Address to = await session.RequireRecipientAsync(parsed.GetValue(recipient)!, cancellationToken);
+                await session.SubmitAsync([new TransferWal(to, frost)], cancellationToken);
                 return new Report(output => output.WriteLine($"Sent: {HumanText.Wal(frost)}"), json =>
                     new FieldReport().Add("amount", (long)frost).WriteJson(json));
             });

@@ -1,4 +1,5 @@
 using Walrus.Client.Ledger;
+using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
@@ -38,6 +39,25 @@ internal sealed class AccountSession(Gateway gateway, Ed25519Account account, ul
         Transaction unsigned = Combine(commands).Build(new NetworkId(info.NetworkId), account.Address, nonce, info.Epoch.Plus(1));
         TransactionEffects effects = await gateway.Ledger.SimulateAsync(unsigned, cancellationToken);
         return effects.Status.AbortReason is { } abort ? throw new TransactionAbortedException(abort) : effects;
+    }
+
+    /// <summary>Parses an address that is to receive something. Nobody has the key of an id, although it looks like an address.</summary>
+    /// <exception cref="CommandFailedException">The address is the id of an object or a storage node.</exception>
+    public async Task<Address> RequireRecipientAsync(string text, CancellationToken cancellationToken)
+    {
+        Address recipient = Address.Parse(text);
+        try
+        {
+            await gateway.Ledger.GetObjectAsync(new ObjectId(recipient.Bytes), cancellationToken);
+        }
+        catch (LedgerApiException ex) when (ex.Reason == "OBJECT_NOT_FOUND")
+        {
+            return recipient;
+        }
+
+        throw new CommandFailedException(
+            $"{recipient} is the id of an object or a storage node, not the address of an account.",
+            "Nothing was spent. Its holder finds an account's address with `walrus balance`.");
     }
 
     private TransactionBuilder Combine(IEnumerable<Command> commands)

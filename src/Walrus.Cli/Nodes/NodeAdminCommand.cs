@@ -86,7 +86,7 @@ internal static class NodeAdminCommand
         {
             ObjectId node = await session.Gateway.Ledger.RequireNodeIdAsync(parsed.GetRequiredValue(id), cancellationToken);
             Authority authority = parsed.GetValue(account) is { } address
-                ? Authority.Of(Address.Parse(address))
+                ? Authority.Of(await session.RequireRecipientAsync(address, cancellationToken))
                 : Authority.Of(ObjectId.Parse(parsed.GetValue(item)!));
             await session.SubmitAsync([authorize(node, authority)], cancellationToken);
             return new Report(

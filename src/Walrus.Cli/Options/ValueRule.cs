@@ -7,7 +7,7 @@ namespace Walrus.Cli.Options;
 /// <summary>Validates values while the command line is parsed, with consistent error messages.</summary>
 internal static class ValueRule
 {
-    private const int AddressLength = 66, BlobIdLength = 43;
+    private const int BlobIdLength = 43;
     private const string BlobIdForm = "a blob id, 43 characters of URL-safe base64";
     private const string ObjectIdForm = "an object id, 0x and up to 64 hexadecimal digits";
 
@@ -48,12 +48,9 @@ internal static class ValueRule
         return argument;
     }
 
-    /// <summary>
-    /// Accepts only full-length addresses. A shorter address would parse, but it has probably lost digits and therefore has no owner.
-    /// </summary>
+    /// <summary>Accepts only full-length addresses.</summary>
     public static Option<string> AcceptAddress(this Option<string> option) =>
-        option.Accept(
-            static text => text.Length == AddressLength && Address.TryParse(text, out _), "an address, 0x and 64 hexadecimal digits");
+        option.Accept(static text => Address.TryParseRecipient(text, out _), "an address, 0x and 64 hexadecimal digits");
 
     /// <summary>Accepts only blob ids.</summary>
     public static Option<string> AcceptBlobId(this Option<string> option) => option.Accept(IsBlobId, BlobIdForm);

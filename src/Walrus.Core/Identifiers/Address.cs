@@ -25,6 +25,10 @@ public readonly record struct Address(Bytes32 Bytes) : IComparable<Address>, IBc
     public static Address Parse(string text) =>
         TryParse(text, out Address id) ? id : throw new FormatException($"'{text}' is not 0x and up to 64 hexadecimal digits.");
 
+    /// <summary>Parses an address that is to receive something. One with fewer than 64 digits has lost some, and has no owner.</summary>
+    internal static bool TryParseRecipient([NotNullWhen(true)] string? text, out Address id) =>
+        TryParse(text, out id) && text.Length == "0x".Length + 2 * Bytes32.Length;
+
     static Address IParsable<Address>.Parse(string s, IFormatProvider? provider) => Parse(s);
 
     static bool IParsable<Address>.TryParse(string? s, IFormatProvider? provider, out Address result) => TryParse(s, out result);

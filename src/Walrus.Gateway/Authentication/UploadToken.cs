@@ -98,7 +98,7 @@ internal sealed record UploadToken
     }
 
     private static Address ReadAddress(string text) =>
-        Address.TryParse(text, out Address address) ? address : throw Wrong("send_object_to");
+        Address.TryParseRecipient(text, out Address address) ? address : throw Wrong("send_object_to");
 
     private static RefusalException Invalid(string message) => Refusals.Token("INVALID_TOKEN", message);
 

@@ -21,7 +21,7 @@ namespace Walrus.Gateway.Development;
 /// owner runs. Requests from web pages are rejected, including stored pages that this gateway serves on the same origin.
 /// </summary>
 internal sealed class DevelopmentEndpoints(
-    INodeControls nodes, ClockDriver clock, Ed25519Account faucet, AccountSubmitters submitters)
+    INodeControls nodes, ClockDriver clock, Ed25519Account faucet, AccountSubmitters submitters, LedgerReplica replica)
 {
     private const string OwnerOnly =
         "development controls are for the user who runs this server, with tools on the same machine and not through a proxy or a web page";
@@ -97,8 +97,9 @@ internal sealed class DevelopmentEndpoints(
     private async Task PayAsync(HttpContext http)
     {
         using JsonDocument body = await ReadBodyAsync(http);
-        if (!body.RootElement.TryText("address", out string? text) || !Address.TryParse(text, out Address address))
-            throw RefusalException.Malformed("'address' must be 0x and hexadecimal digits");
+        if (!body.RootElement.TryText("address", out string? text) || !Address.TryParseRecipient(text, out Address address))
+            throw RefusalException.Malformed("'address' must be 0x and 64 hexadecimal digits");
+        replica.RequireNoObjectAt(address);
         if (!body.RootElement.TryGetProperty("amount", out JsonElement number) || !TryGetAmount(number, out ulong amount))
             throw RefusalException.Malformed("'amount' must be a whole number of FROST above 0");
         try

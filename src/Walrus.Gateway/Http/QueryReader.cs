@@ -65,6 +65,16 @@ internal sealed class QueryReader(IQueryCollection query)
             : throw RefusalException.Malformed($"query parameter '{name}' must be an address, not '{text}'");
     }
 
+    /// <summary>Reads an address that is to receive something, and must therefore be complete.</summary>
+    public Address? Recipient(string name)
+    {
+        if (Text(name) is not { } text)
+            return null;
+        return Core.Identifiers.Address.TryParseRecipient(text, out Address value)
+            ? value
+            : throw RefusalException.Malformed($"query parameter '{name}' must be 0x and 64 hexadecimal digits, not '{text}'");
+    }
+
     private T? Number<T>(string name) where T : struct, IBinaryInteger<T> => Text(name) is not { } text
         ? null
         : T.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out T value)

@@ -86,6 +86,8 @@ internal sealed partial class Publisher(
     {
         if (replica.Read(machine => machine.ExplainMissing(request.Encoding)) is { } cause)
             throw new RefusalException(ErrorStatus.FailedPrecondition, "UNSUPPORTED_ENCODING_TYPE", cause);
+        if (request.Receiver is { } receiver)
+            replica.RequireNoObjectAt(receiver);
         uint epochs = request.Epochs;
         uint max = replica.Read(static machine => machine.Genesis.MaxEpochsAhead);
         if (epochs < 1 || epochs > max)

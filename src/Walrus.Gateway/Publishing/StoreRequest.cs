@@ -94,7 +94,7 @@ internal sealed record StoreRequest
         {
             Epochs = read.Number("epochs") ?? 1,
             Permanent = permanent,
-            Receiver = read.Address("send_object_to"),
+            Receiver = read.Recipient("send_object_to"),
             Share = read.Flag("share") ?? false,
             Force = read.Flag("force") ?? false,
             ReuseResources = read.Flag("reuse_resources") ?? false,

@@ -13,7 +13,7 @@ namespace Walrus.Gateway.Tests.Authentication;
 public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsyncLifetime
 {
     private const string Claims = "\"iat\":{0},\"exp\":{100}";
-    private const string Aim = "?epochs=2&send_object_to=0x77";
+    private const string Aim = $"?epochs=2&send_object_to={Recipients.One}";
 
     private static readonly TokenKey Key = TokenKey.Parse(TokenAlgorithm.HS256, "key");
 
@@ -30,7 +30,7 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
 
     [Theory]
     [InlineData(Claims)]
-    [InlineData($"{Claims},\"epochs\":2,\"size\":3,\"send_object_to\":\"0x77\"")]
+    [InlineData($"{Claims},\"epochs\":2,\"size\":3,\"send_object_to\":\"{Recipients.One}\"")]
     [InlineData($"{Claims},\"max_epochs\":2,\"max_size\":3")]
     [InlineData("\"iat\":{-130},\"exp\":{-30}")]
     public async Task An_upload_with_a_matching_token_succeeds(string claims) =>
@@ -45,7 +45,7 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     [InlineData($"{Claims},\"aud\":\"you\"", 400, "INVALID_TOKEN")]
     [InlineData($"{Claims},\"epochs\":1", 400, "INVALID_EPOCHS")]
     [InlineData($"{Claims},\"max_epochs\":1", 400, "INVALID_EPOCHS")]
-    [InlineData($"{Claims},\"send_object_to\":\"0x78\"", 400, "INVALID_SEND_OBJECT_TO")]
+    [InlineData($"{Claims},\"send_object_to\":\"{Recipients.Other}\"", 400, "INVALID_SEND_OBJECT_TO")]
     [InlineData($"{Claims},\"size\":4", 400, "INVALID_SIZE")]
     [InlineData($"{Claims},\"max_size\":2", 400, "INVALID_SIZE")]
     [InlineData($"{Claims},\"epochs\":2,\"max_epochs\":2", 400, "INCONSISTENT_TOKEN")]
@@ -90,7 +90,8 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     {
         await using SocketGateway trusting = await StartAsync(new TokenOptions { ExpiringSeconds = 100 });
         await AssertAsync(
-            HttpStatusCode.OK, null, trusting, Token($"{Claims},\"epochs\":9,\"send_object_to\":\"0x78\"", "another key"), "");
+            HttpStatusCode.OK, null, trusting,
+            Token($"{Claims},\"epochs\":9,\"send_object_to\":\"{Recipients.Other}\"", "another key"), "");
         await AssertAsync(HttpStatusCode.BadRequest, "INVALID_SIZE", trusting, Token($"{Claims},\"max_size\":2"), "");
     }
 

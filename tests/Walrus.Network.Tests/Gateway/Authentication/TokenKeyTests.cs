@@ -62,6 +62,7 @@ public sealed class TokenKeyTests
     [InlineData("""{"jti":"1","exp":"soon"}""", "INVALID_TOKEN")]
     [InlineData("""{"jti":"1","exp":4000000000,"aud":"you"}""", "INVALID_TOKEN")]
     [InlineData("""{"jti":"1","exp":4000000000,"send_object_to":"me"}""", "INVALID_TOKEN")]
+    [InlineData("""{"jti":"1","exp":4000000000,"send_object_to":"0x77"}""", "INVALID_TOKEN")]
     [InlineData("""{"jti":"1","exp":4000000000,"epochs":1,"max_epochs":2}""", "INCONSISTENT_TOKEN")]
     [InlineData("""{"jti":"1","exp":4000000000,"size":1,"max_size":2}""", "INCONSISTENT_TOKEN")]
     [InlineData("[]", "INVALID_TOKEN")]

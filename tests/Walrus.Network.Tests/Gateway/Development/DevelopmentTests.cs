@@ -46,7 +46,7 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     [Fact]
     public async Task The_faucet_reports_why_a_transfer_failed()
     {
-        using HttpResponseMessage refused = await PostAsync("/dev/v1/faucet", new { address = "0xabc", amount = ulong.MaxValue });
+        using HttpResponseMessage refused = await PostAsync("/dev/v1/faucet", new { address = Recipients.One, amount = ulong.MaxValue });
         Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
         Assert.Contains(
             "EInsufficientBalance", await refused.Content.ReadAsStringAsync(TestContext.Current.CancellationToken),
@@ -80,7 +80,8 @@ public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : ICla
     [InlineData("/dev/v1/clock/advance", "{\"epochs\":0}")]
     [InlineData("/dev/v1/clock/advance", "nonsense")]
     [InlineData("/dev/v1/faucet", "{\"address\":\"me\",\"amount\":1}")]
-    [InlineData("/dev/v1/faucet", "{\"address\":\"0x1\",\"amount\":-1}")]
+    [InlineData("/dev/v1/faucet", "{\"address\":\"0x1\",\"amount\":1}")]
+    [InlineData("/dev/v1/faucet", $"{{\"address\":\"{Recipients.One}\",\"amount\":-1}}")]
     public async Task A_malformed_body_returns_400(string path, string body)
     {
         using HttpResponseMessage answer =

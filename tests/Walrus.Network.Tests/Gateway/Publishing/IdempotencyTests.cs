@@ -12,7 +12,7 @@ public sealed class IdempotencyTests(GatewayFixture fixture)
     [Theory]
     [InlineData("")]
     [InlineData("&share=true")]
-    [InlineData("&send_object_to=0x1234")]
+    [InlineData($"&send_object_to={Recipients.One}")]
     public async Task A_retry_with_the_same_idempotency_key_returns_the_original_response(string query)
     {
         byte[] bytes = GatewayFixture.Bytes(70, 700);

@@ -57,11 +57,20 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [Fact]
     public async Task The_object_can_be_sent_to_another_account()
     {
-        Address receiver = Address.Parse("0x1234");
+        Address receiver = Address.Parse(Recipients.One);
         JsonElement created =
-            (await PutAsync("/v1/blobs?send_object_to=0x1234", GatewayFixture.Bytes(13, 500))).GetProperty("newlyCreated");
+            (await PutAsync($"/v1/blobs?send_object_to={Recipients.One}", GatewayFixture.Bytes(13, 500))).GetProperty("newlyCreated");
         ObjectId id = ObjectId.Parse(created.GetProperty("blobObject").GetProperty("id").GetString()!);
         Assert.Equal(receiver, fixture.Network.Ledger.Read(machine => machine.FindObject(id)!.Owner));
+    }
+
+    [Fact]
+    public async Task The_object_cannot_be_sent_to_the_id_of_a_node()
+    {
+        using HttpResponseMessage answer = await fixture.Http.PutAsync(
+            new Uri($"/v1/blobs?send_object_to={fixture.Network.Nodes[0].Id}", UriKind.Relative), new ByteArrayContent([1]),
+            TestContext.Current.CancellationToken);
+        await GatewayCalls.AssertErrorAsync(answer, HttpStatusCode.BadRequest, "INVALID_RECIPIENT");
     }
 
     [Theory]
@@ -84,7 +93,8 @@ public sealed class PublisherTests(GatewayFixture fixture)
 
     [Theory]
     [InlineData("")]
-    [InlineData("?deletable=true&permanent=false&share=false&send_object_to=0x1&encoding_type=RS2&quilt_version=V9&force=false&reuse_resources=false")]
+    [InlineData($"?deletable=true&permanent=false&share=false&send_object_to={Recipients.One}"
+        + "&encoding_type=RS2&quilt_version=V9&force=false&reuse_resources=false")]
     public async Task An_empty_body_can_be_stored_with_or_without_parameters(string query)
     {
         JsonElement blob = (await PutAsync($"/v1/blobs{query}", [])).GetProperty("newlyCreated").GetProperty("blobObject");
@@ -119,7 +129,9 @@ public sealed class PublisherTests(GatewayFixture fixture)
     [InlineData("colour=blue")]
     [InlineData("encoding_type=RedStuff")]
     [InlineData("send_object_to=me")]
-    [InlineData("share=true&send_object_to=0x1")]
+    [InlineData("send_object_to=0x1234567890123456789012345678901234567890")]
+    [InlineData("send_object_to=0x123456789012345678901234567890123456789012345678901234567890123")]
+    [InlineData($"share=true&send_object_to={Recipients.One}")]
     public async Task A_malformed_query_returns_400_in_plain_text(string query)
     {
         using HttpResponseMessage answer = await fixture.Http.PutAsync(

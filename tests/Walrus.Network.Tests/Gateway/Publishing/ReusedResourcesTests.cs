@@ -79,7 +79,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     /// <summary>The client that stored the blob first still relies on its blob object.</summary>
     [Theory]
     [InlineData("share=true")]
-    [InlineData("send_object_to=0x1234")]
+    [InlineData($"send_object_to={Recipients.One}")]
     [InlineData("force=true")]
     [InlineData("permanent=true")]
     public async Task Another_clients_certified_blob_is_not_reused_with_incompatible_options(string query)
