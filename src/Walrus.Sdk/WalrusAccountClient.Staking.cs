@@ -10,7 +10,10 @@ namespace Walrus;
 /// <content>Staking and voting.</content>
 public sealed partial class WalrusAccountClient
 {
-    /// <summary>Stakes WAL with a storage node, and returns the stake's id.</summary>
+    /// <summary>
+    /// Stakes WAL with a storage node, and returns the stake's id. <see cref="WalrusClientOptions.OnWarning"/> first receives the node's
+    /// warnings. An amount that would leave the account too little to withdraw is refused.
+    /// </summary>
     /// <param name="node">The node's name or id. The gateway is trusted to look up a name.</param>
     /// <param name="amount">The amount in FROST, which must be at least one WAL.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -21,6 +24,7 @@ public sealed partial class WalrusAccountClient
         ObjectId id =
             await _gateway.RequestAsync(limit => _gateway.Ledger.FindNodeIdAsync(node, limit), cancellationToken).ConfigureAwait(false)
             ?? throw new WalrusException(WalrusError.NotFound, $"There is no storage node '{node}'.");
+        await CheckStakeAsync(id, amount, cancellationToken).ConfigureAwait(false);
         TransactionBuilder commands = new TransactionBuilder().Add(new StakeWal(id, amount));
         return ObjectArgument.Created(0).Resolve(await SubmitAsync(commands, cancellationToken).ConfigureAwait(false));
     }
@@ -58,6 +62,18 @@ public sealed partial class WalrusAccountClient
         return voters.Aggregate(0UL, static (sum, stake) => sum + stake.Principal.Value);
 
         void AddVote(TransactionBuilder commands, StakeBody stake) => commands.Add(new VoteWithStake(stake.Id, proposal, support));
+    }
+
+    private async Task CheckStakeAsync(ObjectId node, ulong amount, CancellationToken cancellationToken)
+    {
+        LedgerClient ledger = _gateway.Ledger;
+        await RequireBalanceAsync(amount, cancellationToken).ConfigureAwait(false);
+        if (await _gateway.RequestAsync(limit => ledger.ExplainLockOutAsync(Address, amount, limit), cancellationToken)
+            .ConfigureAwait(false) is { } lockOut)
+            throw new WalrusException(WalrusError.Refused, lockOut);
+        string[] warnings =
+            await _gateway.RequestAsync(limit => ledger.GetWarningsAsync([node], limit), cancellationToken).ConfigureAwait(false);
+        Array.ForEach(warnings, _gateway.Warn);
     }
 
     private Task<List<StakeBody>> ReadStakesAsync(CancellationToken cancellationToken) => _gateway.RequestAsync(

@@ -38,6 +38,6 @@ public sealed class WalrusStake
     /// <summary>The first epoch in which the stake can be withdrawn, if any request that this needs is sent now.</summary>
     public Epoch WithdrawableEpoch => new(_body.WithdrawableEpoch);
 
-    /// <summary>Sentences that say if the node fails proofs, leaves the committee, or will raise its commission.</summary>
+    /// <summary>Sentences that say if the node fails proofs, leaves the committee, or has a high or rising commission.</summary>
     public IReadOnlyList<string> Warnings => [.. _body.Warnings.Select(static warning => warning.Message)];
 }

@@ -2,7 +2,7 @@
 
 import { requireObjectId } from '../src/encoding/ids.ts';
 import type { Gateway } from '../src/gateway/gateway.ts';
-import { FROST_PER_WAL, getNodes, getProposals, getStakes, mayVoteOn } from '../src/ledger/holders.ts';
+import { FROST_PER_WAL, getNodes, getProposals, getStakes, getWarnings, mayVoteOn } from '../src/ledger/holders.ts';
 import { getBlobObject } from '../src/ledger/queries.ts';
 import { MAX_COMMANDS, Transaction } from '../src/ledger/transaction.ts';
 import { formatWal, parseWal, toWalNumber } from './amounts.ts';
@@ -12,7 +12,7 @@ import { CLOSED_PROPOSAL, Refusal, SMALL_STAKE, shorten, visible } from './words
 export interface Action {
   readonly title: string;
   readonly transaction: Transaction;
-  /** The FROST that it takes from the balance, besides the fee and the price of storage. */
+  /** The FROST that it stakes, which leave the balance besides the fee and the price of storage. */
   readonly amount?: bigint;
   readonly isVote?: true;
   /** The words of the equivalent command. */
@@ -52,6 +52,7 @@ async function stake({ gateway, fields }: Request): Promise<Action> {
   if (!node) throw new Refusal('Choose a node.');
   const transaction = new Transaction();
   transaction.stake(node.id, amount);
+  const warnings = (await getWarnings(gateway, node.id)).map((warning) => `Warning: ${visible(warning)} `);
   // Any other name can look like that of another node.
   const isPlain = /^[A-Za-z][\w.-]*$/.test(node.name);
   const subject = `${formatWal(amount)} with ${isPlain ? node.name : `“${visible(node.name)}” (${shorten(node.id)})`}`;
@@ -62,7 +63,7 @@ async function stake({ gateway, fields }: Request): Promise<Action> {
     command: ['stake', '--node', isPlain ? node.name : node.id, '--amount', toWalNumber(amount)],
     done: `You have staked ${subject}.`,
     describe: (effects) =>
-      `The stake with node ${shorten(node.id)} earns and votes from epoch ${findField(effects, 'activation')}. ` +
+      `${warnings.join('')}The stake with node ${shorten(node.id)} earns and votes from epoch ${findField(effects, 'activation')}. ` +
       'Once it is active, a withdrawal takes up to two epochs.',
   };
 }

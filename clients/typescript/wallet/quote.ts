@@ -1,8 +1,9 @@
 import type { Gateway } from '../src/gateway/gateway.ts';
+import { reserveOf } from '../src/ledger/holders.ts';
 import { findAccount, getInfo } from '../src/ledger/queries.ts';
 import { addSalt, LEAST_VARIED_FEE, type TransactionHeader } from '../src/ledger/transaction.ts';
 import type { Action } from './actions.ts';
-import { formatWal } from './amounts.ts';
+import { formatWal, toWalNumber } from './amounts.ts';
 import { post } from './effects.ts';
 import { explainReason, NO_WAL, Refusal } from './words.ts';
 
@@ -21,6 +22,7 @@ export async function getQuote(gateway: Gateway, sender: string, action: Action)
   const header = { networkId, sender, nonce: account.nonce, expiryEpoch: epoch + 1 };
   const effects = await gateway.retries(undefined).run(() => post(gateway, 'simulate', action.transaction.toBytes(header)));
   if (effects.reason !== undefined) throw new Refusal(explainReason(effects.reason, action.isVote ?? false));
+  if (action.amount !== undefined) requireReserve(account.balance, action.amount, reserveOf(fees));
 
   const storage = effects.cost.storage + effects.cost.write;
   const fee = effects.cost.other - (action.amount ?? 0n);
@@ -32,7 +34,11 @@ export async function getQuote(gateway: Gateway, sender: string, action: Action)
     ...(storage > 0n ? [["Storage, at today's price", formatWal(storage)] as const] : []),
     ['Fee', maxFee === undefined ? 'none' : `${formatWal(fee)}, and at most ${formatWal(maxFee)}`],
   ];
-  const isEmptied = action.amount !== undefined && account.balance - effects.cost.other <= (maxFee ?? 0n);
-  const warning = isEmptied ? ' This empties the wallet, which needs some WAL to vote or to withdraw.' : '';
-  return { header: salted, effect: action.describe(effects) + warning, costs };
+  return { header: salted, effect: action.describe(effects), costs };
+}
+
+function requireReserve(balance: bigint, amount: bigint, reserve: bigint): void {
+  if (amount + reserve <= balance) return;
+  const most = toWalNumber(balance > reserve ? balance - reserve : 0n);
+  throw new Refusal(`The wallet must keep ${toWalNumber(reserve)} WAL to be able to withdraw. You can stake at most ${most} WAL.`);
 }

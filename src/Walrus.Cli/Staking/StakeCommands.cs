@@ -33,7 +33,8 @@ internal static class StakeCommands
             HelpName = "WAL",
             AllowMultipleArgumentsPerToken = true,
         }.Accept(WalOption.IsAmount, WalOption.Form);
-        Command command = new("stake", "Stakes WAL with storage nodes, which earns a part of their rewards.") { nodes, amounts };
+        Option<string> yes = SharedOptions.Yes();
+        Command command = new("stake", "Stakes WAL with storage nodes, which earns a part of their rewards.") { nodes, amounts, yes };
         command.Validators.Add(result =>
         {
             if (result.GetResult(amounts)?.Tokens.Count is { } count and not 1 && count != result.GetResult(nodes)?.Tokens.Count)
@@ -42,18 +43,19 @@ internal static class StakeCommands
         return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
             ulong[] frost = [.. (parsed.GetValue(amounts) is { Length: > 0 } given ? given : ["1"]).Select(WalOption.ParseFrost)];
-            List<StakeWal> stakes = [];
+            List<(ObjectId Node, ulong Amount)> stakes = [];
             foreach (string node in parsed.GetValue(nodes)!)
             {
                 ObjectId id = await session.Gateway.Ledger.RequireNodeIdAsync(node, cancellationToken);
-                stakes.Add(new StakeWal(id, frost[frost.Length == 1 ? 0 : stakes.Count]));
+                stakes.Add((id, frost[frost.Length == 1 ? 0 : stakes.Count]));
             }
 
-            TransactionEffects effects = await session.SubmitAsync(stakes, cancellationToken);
+            await CheckAsync(session, stakes, console, asks: !parsed.Has(yes), cancellationToken);
+            TransactionEffects effects =
+                await session.SubmitAsync(stakes.Select(static stake => new StakeWal(stake.Node, stake.Amount)), cancellationToken);
             WalStaked[] staked = [.. effects.Events.Select(static item => item.Body).OfType<WalStaked>()];
             IReport table = await ReportAsync(session.Gateway.Ledger, staked.Select(static stake => stake.ObjectId), cancellationToken);
             string[] gains = await DescribeGainsAsync(session.Gateway.Ledger, staked, cancellationToken);
-            await WarnIfEmptyAsync(session, console.Error, cancellationToken);
             return new Report(WriteText, table.WriteJson);
 
             void WriteText(TextWriter output)
@@ -97,12 +99,19 @@ internal static class StakeCommands
             });
     }
 
-    private static async Task WarnIfEmptyAsync(AccountSession session, TextWriter output, CancellationToken cancellationToken)
+    /// <summary>Refuses stakes that could not be withdrawn, and shows their nodes' warnings. At a terminal, those need an answer.</summary>
+    private static async Task CheckAsync(
+        AccountSession session, List<(ObjectId Node, ulong Amount)> stakes, CommandConsole console, bool asks,
+        CancellationToken cancellationToken)
     {
         LedgerClient ledger = session.Gateway.Ledger;
-        if ((await ledger.GetAccountAsync(session.Account.Address, limit: 1, cancellation: cancellationToken)).Balance == 0)
-            await output.WriteLineAsync(
-                "Warning: the account is now empty. It needs some WAL to vote or to withdraw.", CancellationToken.None);
+        UInt128 total = stakes.Aggregate(UInt128.Zero, static (sum, stake) => sum + stake.Amount);
+        if (await ledger.ExplainLockOutAsync(session.Account.Address, total, cancellationToken) is { } lockOut)
+            throw new CommandFailedException(lockOut, "Nothing was spent. Stake less, or add WAL to the account.");
+        string[] warnings = await ledger.GetWarningsAsync([.. stakes.Select(static stake => stake.Node)], cancellationToken);
+        Array.ForEach(warnings, warning => console.Error.WriteLine($"Warning: {warning}"));
+        if (warnings.Length > 0 && asks && console.ReadAnswer is not null && !console.Ask("Stake anyway?"))
+            throw new CommandFailedException("Cancelled.", "Nothing was spent. `walrus list-nodes` compares the nodes.");
     }
 
     private static void DescribeDryRun(TransactionEffects effects, TextWriter output)

@@ -53,10 +53,11 @@ internal sealed record StakeVoteBody(ObjectId Proposal, bool Support);
 
 /// <summary>A reason to reconsider a stake with a node.</summary>
 internal sealed record NodeWarningBody(
-    [Keywords("""{"enum":["failedProof","leaves","commissionRise"]}""")] string Kind,
+    [Keywords("""{"enum":["failedProof","leaves","commissionRise","highCommission"]}""")] string Kind,
     [Description("A sentence for people.")] string Message)
 {
     public const string FailedProof = "failedProof", Leaves = "leaves", CommissionRise = "commissionRise";
+    public const string HighCommission = "highCommission";
 }
 
 /// <summary>The response to <c>GET /v1/ledger/yields</c>.</summary>

@@ -19,7 +19,7 @@ export interface WalrusStake {
   readonly isWithdrawalRequested: boolean;
   /** The first epoch in which the stake can be withdrawn, if any request that this needs is sent now. */
   readonly withdrawableEpoch: number;
-  /** Sentences that say if the node fails proofs, leaves the committee, or will raise its commission. */
+  /** Sentences that say if the node fails proofs, leaves the committee, or has a high or rising commission. */
   readonly warnings: readonly string[];
 }
 
@@ -90,4 +90,23 @@ const nodes = json.record({ nodes: json.list(json.record({ id: json.objectId, na
 /** @internal */
 export async function getNodes(gateway: Gateway, signal?: AbortSignal): Promise<{ id: string; name: string; account: string }[]> {
   return (await gateway.get('v1/ledger/nodes', {}, nodes, signal)).nodes;
+}
+
+const yields = json.record({
+  nodes: json.list(json.record({ id: json.objectId, warnings: json.list(json.record({ message: json.text })) })),
+});
+
+/** @internal */
+export async function getWarnings(gateway: Gateway, node: string, signal?: AbortSignal): Promise<string[]> {
+  const found = (await gateway.get('v1/ledger/yields', {}, yields, signal)).nodes.find(({ id }) => id === node);
+  return found?.warnings.map(({ message }) => message) ?? [];
+}
+
+/**
+ * What an account keeps when it stakes. Without WAL it could send no transaction, so this pays for the stake, a request and a withdrawal,
+ * each of which costs less than a store.
+ * @internal
+ */
+export function reserveOf(fees: { readonly storeFee: bigint } | undefined): bigint {
+  return FROST_PER_WAL / 1000n + 3n * (fees?.storeFee ?? 0n);
 }

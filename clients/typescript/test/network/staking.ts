@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { itemAt } from '../../src/arrays.ts';
+import { Gateway } from '../../src/gateway/gateway.ts';
+import { WalrusAccount } from '../../src/index.ts';
+import { getNodes } from '../../src/ledger/holders.ts';
+import { buildAction } from '../../wallet/actions.ts';
+import { getQuote } from '../../wallet/quote.ts';
 import { failure } from '../support/checks.ts';
 import type { TestServer } from '../support/server.ts';
 
@@ -37,9 +42,76 @@ export function stakingTests(server: TestServer): void {
     assert.equal((await account.getBalance()) - before, worth);
   });
 
+  transactionTests(server);
+  checkTests(server);
+}
+
+function transactionTests(server: TestServer): void {
+  test('equal calls of two processes are two transactions', async () => {
+    const key = WalrusAccount.generate();
+    const twin = await server.owner({ account: WalrusAccount.parse(key.export()) });
+    let posts = 0;
+    const overtaken = async (url: URL, request: RequestInit) => {
+      if (request.method === 'POST' && posts++ === 0) await twin.account.stake('node-1', WAL);
+      return fetch(url, request);
+    };
+    await server.client({ account: key, fetch: overtaken, trustGateway: true }).account.stake('node-1', WAL);
+    assert.equal((await twin.account.listStakes()).length, 2);
+  });
+
+  test('a transaction whose answers are all lost has an unknown outcome', async () => {
+    const losing = async (url: URL, request: RequestInit) => {
+      const response = await fetch(url, request);
+      return request.method === 'POST' ? new Response(await response.bytes(), { status: 504 }) : response;
+    };
+    const { account } = await server.owner({ fetch: losing });
+    const error = await failure(account.stake('node-1', WAL), 'Unavailable', /^The outcome of transaction \w{32,44} is unknown/);
+    assert.deepEqual([error.reason, error.mayHavePaid, (await account.listStakes()).length], ['OUTCOME_UNKNOWN', true, 1]);
+  });
+
+  test("the wallet's equal quotes are two transactions", async () => {
+    const { account } = await server.owner();
+    const [first, second] = [await quoteStake(server, account.address, '1'), await quoteStake(server, account.address, '1')];
+    assert.notDeepEqual(first.bytes, second.bytes);
+  });
+}
+
+function checkTests(server: TestServer): void {
+  test('a stake leaves enough to withdraw it', async () => {
+    const { account } = await server.owner();
+    await failure(account.stake('node-1', 1000n * WAL), 'Refused', /must keep 1000000 FROST/);
+    await assert.rejects(quoteStake(server, account.address, '1000'), /You can stake at most 999.999 WAL/);
+    await account.withdraw(await account.stake('node-1', 1000n * WAL - WAL / 1000n));
+    assert.equal(await account.getBalance(), 1000n * WAL);
+  });
+
+  test("a node's warnings come before the stake", async () => {
+    await server.run('node', 'set-commission', 'node-2', '100', '--keys', server.keys);
+    await server.advanceEpochs(2);
+    const warning = 'node-2 takes 100% of its rewards as commission.';
+    const seen: string[] = [];
+    const watching = (url: URL, request: RequestInit) => {
+      if (request.method === 'POST') seen.push('sent');
+      return fetch(url, request);
+    };
+    const { account } = await server.owner({ fetch: watching, onWarning: (message) => seen.push(message) });
+    await account.stake('node-2', WAL);
+    assert.deepEqual(seen, [warning, 'sent']);
+    assert.ok((await quoteStake(server, account.address, '1', 'node-2')).effect.startsWith(`Warning: ${warning}`));
+  });
+
   test('a stake needs a known node and a whole WAL', async () => {
     const { account } = await server.owner();
     await failure(account.stake('nobody', WAL), 'NotFound', /no storage node "nobody"/);
     await assert.rejects(account.stake('node-1', WAL - 1n), RangeError);
   });
+}
+
+/** What the dashboard's wallet shows of a stake, and the bytes that it would sign. */
+async function quoteStake(server: TestServer, owner: string, amount: string, nodeName = 'node-1') {
+  const gateway = new Gateway(server.url, {});
+  const node = (await getNodes(gateway)).find(({ name }) => name === nodeName)?.id ?? '';
+  const action = await buildAction('stake', { gateway, owner, fields: new Map(Object.entries({ node, amount })) });
+  const { header, effect } = await getQuote(gateway, owner, action);
+  return { effect, bytes: action.transaction.toBytes(header) };
 }

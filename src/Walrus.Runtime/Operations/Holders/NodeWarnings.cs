@@ -11,6 +11,8 @@ namespace Walrus.Grains.Holders;
 /// <summary>Finds what a holder should know about nodes, at one height of the ledger. Use it under the replica's lock.</summary>
 internal sealed class NodeWarnings(LedgerMachine machine, ProofBook proofs)
 {
+    private const ushort HighCommissionBp = 5000;
+
     private readonly Dictionary<ObjectId, NodeWarningBody[]> _found = [];
     private Committee? _planned;
 
@@ -39,6 +41,12 @@ internal sealed class NodeWarnings(LedgerMachine machine, ProofBook proofs)
 
         StakingPool pool = PoolRules.Find(machine.State, node.Id);
         ushort present = CommissionOf(pool, machine.Epoch);
+        if (present >= HighCommissionBp)
+        {
+            yield return new NodeWarningBody(
+                NodeWarningBody.HighCommission, $"{name} takes {HumanText.BasisPoints(present)} of its rewards as commission.");
+        }
+
         foreach ((Epoch from, ushort rate) in pool.PendingCommissionRates.Where(next => next.Key > machine.Epoch && next.Value > present))
         {
             yield return new NodeWarningBody(

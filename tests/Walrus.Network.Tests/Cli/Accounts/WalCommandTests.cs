@@ -36,6 +36,36 @@ public sealed class WalCommandTests(LiveNetwork network) : IDisposable
         CliRun.Of("send-wal", "--to", address, "--amount", "1").AssertFails(2, $"Invalid value '{address}' for --to");
 
     [Fact]
+    public async Task The_id_of_an_object_is_not_taken_for_an_account()
+    {
+        string node = $"{(await network.GetAsync()).Nodes[1].Id}", wallet = await network.CreateWalletAsync(wal: 10);
+
+        (await network.RunAsync("send-wal", "--to", node, "--amount", "1", "--wallet", wallet))
+            .AssertFails(1, $"{node} is the id of an object", "Nothing was spent");
+        (await network.RunAsync("node-admin", "set-commission-authorized", "--node-id", node, "--address", node, "--wallet", wallet))
+            .AssertFails(1, $"{node} is the id of an object");
+
+        Assert.Equal(10_000_000_000, await BalanceAsync(wallet));
+    }
+
+    [Fact]
+    public async Task Only_an_account_without_stakes_can_be_emptied()
+    {
+        string wallet = await network.CreateWalletAsync(wal: 3);
+        string[] send = ["send-wal", "--to", $"0x{new string('5', 64)}", "--wallet", wallet, "--amount"];
+        (await network.RunAsync("stake", "--node", "node-1", "--amount", "3", "--wallet", wallet))
+            .AssertFails(1, "must keep 0.001 WAL", "at most 2.999 WAL", "Nothing was spent");
+        string stake = (await network.RunAsync("stake", "--node", "node-1", "--wallet", wallet, "--json"))
+            .Json()[0].GetProperty("id").GetString()!;
+
+        (await network.RunAsync([.. send, "2"])).AssertFails(1, "must keep 0.001 WAL", "at most 1.999 WAL");
+        (await network.RunAsync("withdraw-stake", stake, "--wallet", wallet)).AssertDone();
+        (await network.RunAsync([.. send, "3"])).AssertDone();
+
+        Assert.Equal(0, await BalanceAsync(wallet));
+    }
+
+    [Fact]
     public async Task Get_wal_suggests_send_wal_if_the_gateway_has_no_faucet()
     {
         using TestGateway gateway = new();

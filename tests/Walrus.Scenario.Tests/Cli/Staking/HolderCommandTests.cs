@@ -78,7 +78,30 @@ public sealed class HolderCommandTests : IAsyncLifetime
         (await RunAsync("node", "set-commission", "node-1", "100.5")).AssertFails(2, "a percentage from 0 to 100");
         Assert.Contains("10 WAL", await ReadAsync("balance"), StringComparison.Ordinal);
         Assert.Contains("the network stores nothing", (await RunAsync("fund-subsidy", "--amount", "1")).Error, StringComparison.Ordinal);
-        Assert.Matches("the account is now empty", (await RunAsync("stake", "--node", "node-1", "--amount", "9")).Error);
+        (await RunAsync("stake", "--node", "node-1", "--amount", "9")).AssertFails(1, "must keep 0.001 WAL", "Nothing was spent");
+    }
+
+    [Fact]
+    public async Task A_nodes_warnings_come_before_the_stake()
+    {
+        const string Warning = "node-3 takes 100% of its rewards as commission.";
+        await ReadAsync("get-wal", "--amount", "10");
+        (await _network.RunAsync("node", "set-commission", "node-3", "100", "--wallet", _network.FindNodeWallet("node-3"))).AssertDone();
+        await _live.Clock.AdvanceEpochsAsync(2);
+        string[] stake = ["stake", "--node", "node-3", "--wallet", _wallet];
+
+        (await _network.RunAsync("n", stake)).AssertFailsAfterWarning(Warning, "Stake anyway?", "Nothing was spent");
+        Assert.Contains("10 WAL", await ReadAsync("balance"), StringComparison.Ordinal);
+        Assert.Equal(0, (await _network.RunAsync("y", stake)).ExitCode);
+        CliRun scripted = await _network.RunAsync(stake);
+        Assert.Equal((0, $"Warning: {Warning}"), (scripted.ExitCode, scripted.Error.Trim()));
+        Assert.Contains("8 WAL", await ReadAsync("balance"), StringComparison.Ordinal);
+
+        List<string> warnings = [];
+        using WalrusAccount account = WalrusAccount.FromFile(_wallet);
+        using WalrusClient client = _live.CreateClient(new() { Account = account, OnWarning = warnings.Add });
+        await client.Account.StakeAsync("node-3", Wal);
+        Assert.Equal([Warning], warnings);
     }
 
     [Fact]

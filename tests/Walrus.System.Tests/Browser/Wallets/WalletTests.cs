@@ -80,8 +80,7 @@ public sealed partial class WalletTests(Browser browser) : IClassFixture<Browser
         await holder.AskToStakeAsync("1001", "node-1");
         await holder.DismissAsync("This wallet does not have enough WAL.");
         await holder.AskToStakeAsync("1000", "node-1");
-        await Expect(holder.Dialog).ToContainTextAsync("This empties the wallet");
-        await holder.PressAsync(holder.Button("Cancel"));
+        await holder.DismissAsync("You can stake at most 999.999 WAL.");
         await holder.StakeAsync("5", "node-1");
         await network.Live.Clock.AdvanceEpochsAsync(1);
         await network.ProposeAsync(GovernedParameter.ChallengeWindows, 512);
