@@ -20,7 +20,7 @@ internal static class EvmOptions
     public static Option<string> Address(string name, string description) => new Option<string>(name)
     { Description = description, HelpName = "ADDRESS" }.Accept(static text => EvmAddress.TryParse(text, out _), EvmAddress.Form);
 
-    public static Option<string> Escrow() => Address("--escrow", "The escrow; that of the gateway's keeper if not given.");
+    public static Option<string> Escrow() => Address("--escrow", "The escrow; if not given, the gateway's, pinned at its first use.");
 
     public static Option<string> FirstBlock() =>
         NumberOption.Create("--first-block", "N", "Search the escrow's events from this block on.", 0, long.MaxValue);

@@ -38,7 +38,19 @@ internal sealed record EvmSession(Chain Chain, Gateway Gateway, CommandConsole C
         return found;
     }
 
-    public async Task<EvmAddress> ChooseEscrowAsync(EvmAddress? named) => named ?? EvmAddress.Parse((await Keeper.DescribeAsync()).Escrow);
+    /// <summary>Returns the escrow that the user has named, or else the gateway's. A command that signs pins it.</summary>
+    public async Task<EvmAddress> ChooseEscrowAsync(EvmAddress? named)
+    {
+        EvmAddress escrow = named ?? EvmAddress.Parse((await Keeper.DescribeAsync()).Escrow);
+        if (Key is null)
+            return escrow;
+        EscrowPins pins = await EscrowPins.OpenAsync(this);
+        if (named is null)
+            await pins.RequireAsync(escrow);
+        else
+            pins.AddNamed(escrow);
+        return escrow;
+    }
 
     public async Task<Deployment> OpenAsync(EvmAddress? escrow) =>
         await Deployment.OpenAsync(Chain, await ChooseEscrowAsync(escrow), await GetGenesisAsync(), Cancellation);
@@ -51,10 +63,6 @@ internal sealed record EvmSession(Chain Chain, Gateway Gateway, CommandConsole C
             throw new CommandFailedException(
                 "The light client is frozen, so this escrow can pay no keeper.",
                 "Nothing was spent. The owner of an endowment can run `walrus evm move` or `walrus evm withdraw`.");
-        // Warn if the gateway chose the escrow. Checking the contract's code is not enough, because a modified constructor could have
-        // written any initial state.
-        if (escrow is null)
-            Console.Error.WriteLine($"Warning: trusting the gateway's escrow {deployment.Escrow.Address}. Use --escrow to pin it.");
         // If the gateway supplies both the escrow and the genesis, comparing them proves nothing.
         if (Trusted is not null || escrow is not null)
             await new CommitteeTrail(this, await GetGenesisAsync()).RequireRecentAsync(deployment);

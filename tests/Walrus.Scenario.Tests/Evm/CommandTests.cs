@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
@@ -75,6 +76,25 @@ public sealed class CommandTests
         CommandRun deploy =
             await HostedCommand.RunAsync("evm", "deploy", "--chain", $"{old.Url}", "--url", url, "--key", rig.PathOf("user.key"));
         Assert.Contains("lacks the precompiles for BLS12-381", deploy.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Needs(Tool.Anvil)]
+    public async Task A_gateway_cannot_replace_the_escrow_that_an_account_has_used()
+    {
+        await using KeeperRig rig = await KeeperRig.StartAsync();
+        string used = (await rig.RunAsync("deploy", "--trusting-period", "100y")).GetProperty("escrow").GetString()!;
+        string named = $"{rig.Escrow.Address}", file = rig.PathOf("a"), refusal = $"The gateway names the escrow {named}, but";
+        await File.WriteAllTextAsync(file, "first");
+        // Pins outlive a test, so this one needs an account of its own. It has no money, and none of its orders is placed.
+        await File.WriteAllTextAsync(rig.PathOf("user.key"), $"0x{RandomNumberGenerator.GetHexString(64)}");
+        await rig.TryAsync("order", file, "--escrow", used);
+
+        Assert.Contains(refusal, (await rig.TryAsync("order", file)).Error, StringComparison.Ordinal);
+        Assert.Contains(refusal, (await rig.TryAsync("raise-rate", "--endowment", "1")).Error, StringComparison.Ordinal);
+
+        await rig.TryAsync("order", file, "--escrow", named);
+        Assert.DoesNotContain(refusal, (await rig.TryAsync("order", file)).Error, StringComparison.Ordinal);
     }
 
     [Fact]
