@@ -6,8 +6,9 @@ import { toBase58 } from '@mysten/sui/utils';
 import { fundsFor } from '../src/account/keep.ts';
 import { toBlobId } from '../src/encoding/ids.ts';
 import { WalrusAccount, WalrusClient } from '../src/index.ts';
-import { formatDigest } from '../src/ledger/ids.ts';
-import { addSalt, Transaction } from '../src/ledger/transaction.ts';
+import { formatDigest } from '../src/ledger/delivery.ts';
+import { addSalt } from '../src/ledger/salt.ts';
+import { Transaction } from '../src/ledger/transaction.ts';
 import { Random } from './support/random.ts';
 import { readText } from './support/repository.ts';
 

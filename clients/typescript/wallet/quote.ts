@@ -1,7 +1,8 @@
 import type { Gateway } from '../src/gateway/gateway.ts';
 import { reserveOf } from '../src/ledger/holders.ts';
 import { findAccount, getInfo } from '../src/ledger/queries.ts';
-import { addSalt, LEAST_VARIED_FEE, type TransactionHeader } from '../src/ledger/transaction.ts';
+import { addSalt, LEAST_VARIED_FEE } from '../src/ledger/salt.ts';
+import type { TransactionHeader } from '../src/ledger/transaction.ts';
 import type { Action } from './actions.ts';
 import { formatWal, toWalNumber } from './amounts.ts';
 import { post } from './effects.ts';

@@ -207,24 +207,22 @@ gt(s,i,c),o&&(Ce=!1)}}function ko(e,t){let n=e.outputLen;return Fe(e,239,(r,o)=>
 super(128,t,16,!1),this.S=new Int32Array(n)}get(){return this.S}_cloneInto(t){return(t||=new this.constructor).S.set(this.
 S),this._cloneIntoMeta(t)}process(t,n){for(let r=0;r<16;r++,n+=8)ue[r]=t.getUint32(n),de[r]=t.getUint32(n+4);Qn(this.S,ue,
 de)}roundClean(){gt(ue,de)}destroy(){this.destroyed=!0,gt(this.buffer,this.S)}},We=class extends He{constructor(){super(
-64,qe)}};var Ve=ko(ae(()=>new We,Gn(3)),qe);function le(...e){return zn(Tt(e),{dkLen:32})}var xt=0,Jn=1;function tr(e){let t=e.getKeyScheme();if(t!=="ED25519")throw new TypeError(`The ledger accepts only Ed25519 keys, not ${t}\
-.`);return Bn(le(Uint8Array.of(xt),e.getPublicKey().toRawBytes()))}var he=64,pe=1000000n;function er(e,t){let n=new Uint8Array(32);crypto.getRandomValues(n.subarray(0,16));let r=e.maxFee??
-t??0n;return t===void 0||r<pe?{...e,salt:n}:{...e,maxFee:r-new DataView(n.buffer).getBigUint64(0)%(r/100n)}}var ht=class{#e=new St;#t=0;#n=0;reserveSpace(t,n){
-return this.#r(10).u64(t).u32(n),this.#n++}registerBlob(t,n,r,o,s){return this.#r(20,t).blobId(n).fixed(r).u64(o).u8(Jn).
-bool(s),this.#n++}extendBlob(t,n){this.#r(22,t).u32(n)}deleteBlob(t){this.#r(24,t)}burnBlob(t){this.#r(25,t)}setAttribute(t,n,r){
-this.#r(29,t).string(n).string(r)}shareBlob(t){return this.#r(32,t),this.#n++}fundSharedBlob(t,n){this.#r(33,t).u64(n)}stake(t,n){
-return this.#r(90,t).u64(n),this.#n++}requestWithdrawal(t){this.#r(91,t)}withdrawStake(t){this.#r(92,t)}voteWithStake(t,n,r){
-this.#r(119,t).objectId(n).bool(r)}toBytes({networkId:t,sender:n,nonce:r,expiryEpoch:o,maxFee:s,salt:i}){let c=i!==void 0&&
-this.#t<he,f=new St().u8(s===void 0?1:2);return f.objectId(t).objectId(n).u64(r).u32(o),f.uleb(this.#t+Number(c)).fixed(
-this.#e.toBytes()),c&&f.uleb(115).fixed(i),(s===void 0?f:f.u64(s)).toBytes()}async sign(t,n){let r=this.toBytes(t),o=le(
-Yt("walrus-cloud/tx/1"),r),s=await n.sign(o);if(s.length!==64)throw new TypeError(`The signer returned ${s.length} bytes\
-, but an Ed25519 signature has 64.`);let i=new St().fixed(r).u8(xt).fixed(s).fixed(n.getPublicKey().toRawBytes()).toBytes();
-return{digest:o,bytes:i}}#r(t,n){this.#t++;let r=this.#e.uleb(t);return n===void 0?r:typeof n=="string"?r.u8(0).objectId(
-n):r.u8(1).u16(n)}};var Uo=10000000n;function nr(e){let[,t,n=""]=/^(\d{1,10})(?:\.(\d{1,9}))?$/.exec(e.trim())??[];return t===void 0?void 0:
+64,qe)}};var Ve=ko(ae(()=>new We,Gn(3)),qe);function le(...e){return zn(Tt(e),{dkLen:32})}var xt=0,Jn=1;function tr(e){let t=e.getKeyScheme();if(t!=="ED25519")throw new TypeError(`The ledger accepts only Ed2551\
+9 keys, not ${t}.`);return Bn(le(Uint8Array.of(xt),e.getPublicKey().toRawBytes()))}var he=64,ht=class{#e=new St;#t=0;#n=0;reserveSpace(t,n){return this.#r(10).u64(t).u32(n),this.#n++}registerBlob(t,n,r,o,s){
+return this.#r(20,t).blobId(n).fixed(r).u64(o).u8(Jn).bool(s),this.#n++}extendBlob(t,n){this.#r(22,t).u32(n)}deleteBlob(t){
+this.#r(24,t)}burnBlob(t){this.#r(25,t)}setAttribute(t,n,r){this.#r(29,t).string(n).string(r)}shareBlob(t){return this.#r(
+32,t),this.#n++}fundSharedBlob(t,n){this.#r(33,t).u64(n)}stake(t,n){return this.#r(90,t).u64(n),this.#n++}requestWithdrawal(t){
+this.#r(91,t)}withdrawStake(t){this.#r(92,t)}voteWithStake(t,n,r){this.#r(119,t).objectId(n).bool(r)}toBytes({networkId:t,
+sender:n,nonce:r,expiryEpoch:o,maxFee:s,salt:i}){let c=i!==void 0&&this.#t<he,f=new St().u8(s===void 0?1:2);return f.objectId(
+t).objectId(n).u64(r).u32(o),f.uleb(this.#t+Number(c)).fixed(this.#e.toBytes()),c&&f.uleb(115).fixed(i),(s===void 0?f:f.
+u64(s)).toBytes()}async sign(t,n){let r=this.toBytes(t),o=le(Yt("walrus-cloud/tx/1"),r),s=await n.sign(o);if(s.length!==
+64)throw new TypeError(`The signer returned ${s.length} bytes, but an Ed25519 signature has 64.`);let i=new St().fixed(r).
+u8(xt).fixed(s).fixed(n.getPublicKey().toRawBytes()).toBytes();return{digest:o,bytes:i}}#r(t,n){this.#t++;let r=this.#e.
+uleb(t);return n===void 0?r:typeof n=="string"?r.u8(0).objectId(n):r.u8(1).u16(n)}};var Uo=10000000n;function er(e){let[,t,n=""]=/^(\d{1,10})(?:\.(\d{1,9}))?$/.exec(e.trim())??[];return t===void 0?void 0:
 BigInt(t+n.padEnd(9,"0"))}function Rt(e){let t=(e%Ot).toString().padStart(9,"0").replace(/0+$/,"");return`${e/Ot}${t&&`.${t}`}`}
 function ft(e){return e<Uo?`${e.toLocaleString("en-US")} FROST`:`${Rt(e)} WAL`}var Po=_({activation:H(K),leaves:H(K),payout:H(X)}),$o=_({reason:H(z),cost:_({storage:X,write:X,other:X}),events:nt(_({fields:Po}))});
-async function ye(e,t,n){let r={"Content-Type":"application/octet-stream",Accept:"application/json"};return(await e.send(
-`v1/ledger/${t}`,{method:"POST",headers:r,body:n})).json($o)}function me({events:e},t){return e.map(n=>n.fields[t]).find(
+async function pe(e,t,n){let r={"Content-Type":"application/octet-stream",Accept:"application/json"};return(await e.send(
+`v1/ledger/${t}`,{method:"POST",headers:r,body:n})).json($o)}function ye({events:e},t){return e.map(n=>n.fields[t]).find(
 n=>n!==void 0)}var tt=class extends Error{},Ge="This proposal is closed. Voting ends with the epoch in which a change was proposed.",Ye="\
 A stake must be at least 1 WAL.",Ze="This wallet does not have enough WAL.",Fo=new Map([["EStakeBelowThreshold",Ye],["EI\
 nsufficientBalance",Ze],["EPoolIsNotActive","This node no longer accepts stake."],["EObjectNotFound","This stake or file\
@@ -243,23 +241,23 @@ gNetwork","The transaction was signed for another network, so it has no effect h
 code==="Refused"&&/^E[A-Z][a-z]/.test(e.reason??"")?e.reason:void 0}function Xe(e){let t=ze(e);return t!==void 0?It(t,!1):
 e instanceof Z&&e.isTransient?"The gateway cannot be reached from this browser. Try again later.":e instanceof Error?e.message:
 String(e)}function pt(e){return e.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,t=>`\\u${t.charCodeAt(0).toString(16).
-padStart(4,"0")}`)}function rr(e){return/^[\w./:-]+$/.test(e)?e:`'${pt(e).replaceAll("'","'\\''")}'`}function Ke(e){return`${e.
-slice(0,6)}\u2026${e.slice(-4)}`}var qo=new Map([["stake",Mo],["request",Do],["withdraw",Co],["vote",Ho],["extend",Wo],["delete",Vo]]);function or(e,t){let n=qo.
+padStart(4,"0")}`)}function nr(e){return/^[\w./:-]+$/.test(e)?e:`'${pt(e).replaceAll("'","'\\''")}'`}function Ke(e){return`${e.
+slice(0,6)}\u2026${e.slice(-4)}`}var qo=new Map([["stake",Mo],["request",Do],["withdraw",Co],["vote",Ho],["extend",Wo],["delete",Vo]]);function rr(e,t){let n=qo.
 get(e);if(!n)throw new TypeError(`The wallet has no action ${JSON.stringify(e)}.`);return n(t)}async function Mo({gateway:e,
-fields:t}){let n=nr(t.get("amount")??"");if(n===void 0)throw new tt("Enter an amount of WAL, such as 100 or 1.5.");if(n<
+fields:t}){let n=er(t.get("amount")??"");if(n===void 0)throw new tt("Enter an amount of WAL, such as 100 or 1.5.");if(n<
 Ot)throw new tt(Ye);let r=(await Jt(e)).find(({id:f})=>f===t.get("node"));if(!r)throw new tt("Choose a node.");let o=new ht;
 o.stake(r.id,n);let s=(await kn(e,r.id)).map(f=>`Warning: ${pt(f)} `),i=/^[A-Za-z][\w.-]*$/.test(r.name),c=`${ft(n)} wit\
 h ${i?r.name:`\u201C${pt(r.name)}\u201D (${Ke(r.id)})`}`;return{title:`Stake ${c}?`,transaction:o,amount:n,command:["sta\
 ke","--node",i?r.name:r.id,"--amount",Rt(n)],done:`You have staked ${c}.`,describe:f=>`${s.join("")}The stake with node ${Ke(
-r.id)} earns and votes from epoch ${me(f,"activation")}. Once it is active, a withdrawal takes up to two epochs.`}}async function sr({
+r.id)} earns and votes from epoch ${ye(f,"activation")}. Once it is active, a withdrawal takes up to two epochs.`}}async function or({
 gateway:e,owner:t,fields:n}){let r=(await ve(e,t,0)).find(({id:o})=>o===n.get("stake"));if(!r)throw new tt("This wallet \
 no longer has this stake.");return{...r,subject:`${ft(r.principal)} with ${pt(r.nodeName)}`}}async function Do(e){let{id:t,
-node:n,subject:r}=await sr(e),o=new ht;return o.requestWithdrawal(t),{title:`Request the withdrawal of ${r}?`,transaction:o,
+node:n,subject:r}=await or(e),o=new ht;return o.requestWithdrawal(t),{title:`Request the withdrawal of ${r}?`,transaction:o,
 command:["request-withdraw-stake",n,t],done:`You have requested the withdrawal of ${r}.`,describe:s=>`The stake stays wi\
-th its node until epoch ${me(s,"leaves")} begins. You can then withdraw it with its rewards. A request cannot be taken b\
-ack.`}}async function Co(e){let{id:t,subject:n}=await sr(e),r=new ht;return r.withdrawStake(t),{title:`Withdraw the stak\
+th its node until epoch ${ye(s,"leaves")} begins. You can then withdraw it with its rewards. A request cannot be taken b\
+ack.`}}async function Co(e){let{id:t,subject:n}=await or(e),r=new ht;return r.withdrawStake(t),{title:`Withdraw the stak\
 e of ${n}?`,transaction:r,command:["withdraw-stake",t],done:`You have withdrawn the stake of ${n}.`,describe:o=>`The wal\
-let receives ${ft(me(o,"payout")??0n)}.`}}async function Ho({gateway:e,owner:t,fields:n}){let r=(await Ln(e,0)).find(({id:d})=>d===
+let receives ${ft(ye(o,"payout")??0n)}.`}}async function Ho({gateway:e,owner:t,fields:n}){let r=(await Ln(e,0)).find(({id:d})=>d===
 n.get("proposal"));if(!r)throw new tt(Ge);let o=(await ve(e,t,0)).filter(d=>Nn(d,r.id));if(o.length===0)throw new tt("Th\
 is wallet has no active stake that has not voted on this proposal.");let s=o.slice(0,he),i=n.get("side")==="for"?"for":"\
 against",c=new ht;for(let d of s)c.voteWithStake(d.id,r.id,i==="for");let f=ft(s.reduce((d,h)=>d+h.principal,0n)),l=o.length>
@@ -273,7 +271,7 @@ r,"--epochs-extended",n],done:`The file is now stored until epoch ${c} begins.`,
 n epoch ${c} begins, instead of epoch ${s.endEpoch}.`}}async function Vo({gateway:e,fields:t}){let n=Re(t.get("object")??
 ""),{blobId:r}=await Le(e,n,void 0),o=new ht;return o.deleteBlob(n),{title:"Delete this file?",transaction:o,command:["d\
 elete","--object-ids",n],done:"You have deleted the file.",describe:()=>`Your copy of blob ${r} is deleted, and nothing \
-is refunded. Copies that others have stored stay readable.`}}var we=class{closed;#e=D("h2",{id:"wallet-question"},"One moment");#t=D("div",{});#n=D("p",{role:"status"});#r=Bt("Cance\
+is refunded. Copies that others have stored stay readable.`}}var me=class{closed;#e=D("h2",{id:"wallet-question"},"One moment");#t=D("div",{});#n=D("p",{role:"status"});#r=Bt("Cance\
 l",()=>this.#o.close());#s=D("div",{className:"buttons"},this.#r);#o=D("dialog",{className:"wallet"},this.#e,this.#t,this.#n,
 this.#s);constructor(){this.#o.setAttribute("aria-labelledby",this.#e.id),this.closed=new Promise(t=>this.#o.addEventListener(
 "close",()=>t())).then(()=>this.#o.remove()),document.body.append(this.#o),this.#o.showModal(),this.#r.focus()}ask(t,{effect:n,
@@ -284,27 +282,27 @@ D("dl",{className:"facts"},...s),D("p",{className:"quiet"},"The same with the co
 textContent="Close",this.#r.focus(),f(!0))},"button filled");this.#s.append(d)});return Promise.race([c,this.closed.then(
 ()=>!1)])}showProgress(t){this.#n.textContent=t}showOutcome({isDone:t,text:n}){this.#e.textContent=t===void 0?"Outcome u\
 nknown":t?"Done":"Not done",this.#t.replaceChildren(),this.#o.removeAttribute("aria-describedby"),this.#n.textContent=n,
-this.#r.textContent="Close",this.#s.querySelector(".filled")?.remove()}};function ge(e,t,n=()=>{}){if(!Array.isArray(e))throw new TypeError(`"${t}" expected array, got type=${typeof e}`);for(let r=0;r<
+this.#r.textContent="Close",this.#s.querySelector(".filled")?.remove()}};function be(e,t,n=()=>{}){if(!Array.isArray(e))throw new TypeError(`"${t}" expected array, got type=${typeof e}`);for(let r=0;r<
 e.length;r++)n(e[r],`${t}[${r}]`);return e}var ot=(e,t,n)=>rt(e,t,n),_t=it;function mt(e,t="object"){if(e===null||typeof e!="object"||Array.isArray(e)||ArrayBuffer.isView(e)||Object.prototype.toString.
 call(e)!=="[object Object]")throw new TypeError(t==="object"?"expected valid options object":`"${t}" expected object, go\
-t type=${typeof e}`);return e}var ir=(e,t)=>Object.prototype.hasOwnProperty.call(e,t);function W(e,t){let n=e;if(ir(n,t))
-return e[t];if(t in n){for(let r=Object.getPrototypeOf(n);r!==null;r=Object.getPrototypeOf(r))if(ir(r,t)){if(r===Object.
+t type=${typeof e}`);return e}var sr=(e,t)=>Object.prototype.hasOwnProperty.call(e,t);function W(e,t){let n=e;if(sr(n,t))
+return e[t];if(t in n){for(let r=Object.getPrototypeOf(n);r!==null;r=Object.getPrototypeOf(r))if(sr(r,t)){if(r===Object.
 prototype)return;throw new TypeError(`param "${String(t)}" is invalid: expected own property`)}}}function Et(e,t){if(typeof e!=
-"function")throw new TypeError(`"${t}" is invalid: expected function, got ${typeof e}`);return e}var cr=se,Qe=(...e)=>$e(
-...e),fr=e=>ie(e),qt=te,Je=e=>Vn(e),be=BigInt(0),ar=BigInt(1),Go=e=>e?`"${e}" `:"";function ct(e,t=""){if(typeof e!="boo\
+"function")throw new TypeError(`"${t}" is invalid: expected function, got ${typeof e}`);return e}var ar=se,Qe=(...e)=>$e(
+...e),cr=e=>ie(e),qt=te,Je=e=>Vn(e),we=BigInt(0),ir=BigInt(1),Go=e=>e?`"${e}" `:"";function ct(e,t=""){if(typeof e!="boo\
 lean")throw new TypeError(Go(t)+"expected boolean, got type="+typeof e);return e}function Yo(e){if(typeof e=="bigint"){if(!wt(
 e))throw new RangeError("positive bigint expected, got "+e)}else _t(e);return e}function Mt(e,t=""){if(typeof e!="number"){
 let n=t&&`"${t}" `;throw new TypeError(n+"expected number, got type="+typeof e)}if(!Number.isSafeInteger(e)){let n=t&&`"${t}\
-" `;throw new RangeError(n+"expected safe integer, got "+e)}}function ur(e){if(typeof e!="string")throw new TypeError("hex string expected, got "+typeof e);return e===""?be:BigInt("\
-0x"+e)}function xe(e){return ur(se(e))}function vt(e){return ur(se(bt(rt(e)).reverse()))}function tn(e,t){if(it(t),t===0)
+" `;throw new RangeError(n+"expected safe integer, got "+e)}}function fr(e){if(typeof e!="string")throw new TypeError("hex string expected, got "+typeof e);return e===""?we:BigInt("\
+0x"+e)}function ge(e){return fr(se(e))}function vt(e){return fr(se(bt(rt(e)).reverse()))}function tn(e,t){if(it(t),t===0)
 throw new Error("zero output length is invalid");e=Yo(e);let n=t*2,r=e.toString(16);if(r.length>n)throw new RangeError("\
-number is too large");return ie(r.padStart(n,"0"))}function dr(e,t){return tn(e,t).reverse()}function bt(e){return Uint8Array.from(ot(e))}function wt(e){return typeof e=="bigint"&&be<=e}function en(e,t,n){return wt(e)&&wt(t)&&wt(n)&&t<=e&&e<n}function nn(e,t,n,r){
-if(!en(t,n,r))throw new RangeError("expected valid "+e+": "+n+" <= n < "+r+", got "+t)}function rn(e){if(e<be)throw new Error(
-"expected non-negative bigint, got "+e);return e===be?0:e.toString(2).length}var lr=e=>(_t(e,"n"),(ar<<BigInt(e))-ar);function dt(e,t={},n={},r="object"){mt(e,r),mt(t,"fields"),mt(n,"optFields");function o(i,c,f){let l=r==="object"?`param\
+number is too large");return ie(r.padStart(n,"0"))}function ur(e,t){return tn(e,t).reverse()}function bt(e){return Uint8Array.from(ot(e))}function wt(e){return typeof e=="bigint"&&we<=e}function en(e,t,n){return wt(e)&&wt(t)&&wt(n)&&t<=e&&e<n}function nn(e,t,n,r){
+if(!en(t,n,r))throw new RangeError("expected valid "+e+": "+n+" <= n < "+r+", got "+t)}function rn(e){if(e<we)throw new Error(
+"expected non-negative bigint, got "+e);return e===we?0:e.toString(2).length}var dr=e=>(_t(e,"n"),(ir<<BigInt(e))-ir);function dt(e,t={},n={},r="object"){mt(e,r),mt(t,"fields"),mt(n,"optFields");function o(i,c,f){let l=r==="object"?`param\
  "${String(i)}"`:`"${r}.${String(i)}"`,d;if(!f&&c==="function")d=e[i];else try{d=W(e,i)}catch{throw new TypeError(`${l} \
 is invalid: expected own property`)}if(f&&d===void 0)return;let h=typeof d;if(h!==c||d===null)throw new TypeError(`${l} \
-is invalid: expected ${c}, got ${h}`)}let s=(i,c)=>Object.entries(i).forEach(([f,l])=>o(f,l,c));s(t,!1),s(n,!0)}var et=BigInt(0),V=BigInt(1),At=BigInt(2),yr=BigInt(3),on=BigInt(4),mr=BigInt(5),Zo=BigInt(7),wr=BigInt(8),zo=BigInt(9),
-Xo=BigInt(15),br=BigInt(16),Ko=BigInt("0x10000000000000000");function Q(e,t){if(t<=et)throw new Error("mod: expected pos\
+is invalid: expected ${c}, got ${h}`)}let s=(i,c)=>Object.entries(i).forEach(([f,l])=>o(f,l,c));s(t,!1),s(n,!0)}var et=BigInt(0),V=BigInt(1),At=BigInt(2),pr=BigInt(3),on=BigInt(4),yr=BigInt(5),Zo=BigInt(7),mr=BigInt(8),zo=BigInt(9),
+Xo=BigInt(15),wr=BigInt(16),Ko=BigInt("0x10000000000000000");function Q(e,t){if(t<=et)throw new Error("mod: expected pos\
 itive modulus, got "+t);let n=e%t;return n>=et?n:t+n}function Qo(e,t,n){if(n<=V)throw new Error("pow: expected modulus >\
  1, got "+n);if(typeof t!="bigint")throw new TypeError("invalid exponent: expected bigint, got "+typeof t);if(t<et)throw new Error(
 "invalid exponent, negatives unsupported");if(t===et)return V;if(t===V)return e;let r=e%n;if(r<et&&(r+=n),t<Ko){let c=V;
@@ -312,31 +310,31 @@ for(;t>et;)t&V&&(c=c*r%n),r=r*r%n,t>>=V;return c}let o=[];for(;t>et;)o.push(Numb
 V,s[1]=r;for(let c=2;c<16;c++)s[c]=s[c-1]*r%n;let i=s[o[o.length-1]];for(let c=o.length-2;c>=0;c--){i=i*i%n,i=i*i%n,i=i*
 i%n,i=i*i%n;let f=o[c];f!==0&&(i=i*s[f]%n)}return i}function ut(e,t,n){if(n<=V)throw new Error("pow2: expected modulus >\
  1, got "+n);if(t<et)throw new Error("pow2: expected non-negative exponent, got "+t);let r=e;for(;t-- >et;)r*=r,r%=n;return r}
-function hr(e,t){if(e===et)throw new Error("invert: expected non-zero number");if(t<=V)throw new Error("invert: expected\
+function lr(e,t){if(e===et)throw new Error("invert: expected non-zero number");if(t<=V)throw new Error("invert: expected\
  modulus > 1, got "+t);let n=Q(e,t),r=t,o=et,s=V;for(;n!==et;){let c=r/n,f=r-n*c,l=o-s*c;r=n,n=f,o=s,s=l}if(r!==V)throw new Error(
 "invert: does not exist");return Q(o,t)}function sn(e,t,n){let r=e;if(!r.eql(r.sqr(t),n))throw new Error("Cannot find square root")}function an(e,t){if((e&V)===
-et)throw new Error(t+": expected odd modulus, got "+e)}function gr(e,t){let n=e,r=(n.ORDER+V)/on,o=n.pow(t,r);return sn(
-n,o,t),o}function Jo(e,t){let n=e,r=(n.ORDER-mr)/wr,o=n.mul(t,At),s=n.pow(o,r),i=n.mul(t,s),c=n.mul(n.mul(i,At),s),f=n.mul(
-i,n.sub(c,n.ONE));return sn(n,f,t),f}function ts(e){let t=Te(e),n=xr(e),r=n(t,t.neg(t.ONE)),o=n(t,r),s=n(t,t.neg(r)),i=(e+
-Zo)/br;return((c,f)=>{let l=c,d=l.pow(f,i),h=l.mul(d,r),p=l.mul(d,o),T=l.mul(d,s),O=l.eql(l.sqr(h),f),I=l.eql(l.sqr(p),f);
-d=l.cmov(d,h,O),h=l.cmov(T,p,I);let E=l.eql(l.sqr(h),f),P=l.cmov(d,h,E);return sn(l,P,f),P})}function xr(e){if(e<yr)throw new Error(
-"sqrt is not defined for small field");an(e,"tonelliShanks");let t=e-V,n=0;for(;t%At===et;)t/=At,n++;let r=At,o=Te(e);for(;Dt(
-o,r)===1;)if(r++>1e3)throw new Error("Cannot find square root: probably non-prime P");if(n===1)return gr;let s=o.pow(r,t),
+et)throw new Error(t+": expected odd modulus, got "+e)}function br(e,t){let n=e,r=(n.ORDER+V)/on,o=n.pow(t,r);return sn(
+n,o,t),o}function Jo(e,t){let n=e,r=(n.ORDER-yr)/mr,o=n.mul(t,At),s=n.pow(o,r),i=n.mul(t,s),c=n.mul(n.mul(i,At),s),f=n.mul(
+i,n.sub(c,n.ONE));return sn(n,f,t),f}function ts(e){let t=Ae(e),n=gr(e),r=n(t,t.neg(t.ONE)),o=n(t,r),s=n(t,t.neg(r)),i=(e+
+Zo)/wr;return((c,f)=>{let l=c,d=l.pow(f,i),h=l.mul(d,r),p=l.mul(d,o),T=l.mul(d,s),O=l.eql(l.sqr(h),f),I=l.eql(l.sqr(p),f);
+d=l.cmov(d,h,O),h=l.cmov(T,p,I);let E=l.eql(l.sqr(h),f),P=l.cmov(d,h,E);return sn(l,P,f),P})}function gr(e){if(e<pr)throw new Error(
+"sqrt is not defined for small field");an(e,"tonelliShanks");let t=e-V,n=0;for(;t%At===et;)t/=At,n++;let r=At,o=Ae(e);for(;Dt(
+o,r)===1;)if(r++>1e3)throw new Error("Cannot find square root: probably non-prime P");if(n===1)return br;let s=o.pow(r,t),
 i=(t+V)/At;return function(f,l){let d=f;if(d.is0(l))return l;if(Dt(d,l)!==1)throw new Error("Cannot find square root");let h=n,
 p=d.mul(d.ONE,s),T=d.pow(l,t),O=d.pow(l,i);for(;!d.eql(T,d.ONE);){if(d.is0(T))throw new Error("Cannot find square root: \
 probably non-prime P");let I=1,E=d.sqr(T);for(;!d.eql(E,d.ONE);)if(I++,E=d.sqr(E),I===h)throw new Error("Cannot find squ\
 are root");let P=V<<BigInt(h-I-1),F=d.pow(p,P);h=I,p=d.sqr(F),T=d.mul(T,p),O=d.mul(O,F)}return O}}function es(e){return an(
-e,"Fp.sqrt"),e%on===yr?gr:e%wr===mr?Jo:e%br===zo?ts(e):xr(e)}var Er=(e,t)=>(Q(e,t)&V)===V,ns=["create","isValid","is0","\
+e,"Fp.sqrt"),e%on===pr?br:e%mr===yr?Jo:e%wr===zo?ts(e):gr(e)}var xr=(e,t)=>(Q(e,t)&V)===V,ns=["create","isValid","is0","\
 neg","inv","sqrt","sqr","eql","add","sub","mul","pow","div","addN","subN","mulN","sqrN"];function Nt(e){if(mt(e,"field"),
 typeof e.ORDER!="bigint")throw new TypeError('param "ORDER" is invalid: expected bigint, got '+typeof e.ORDER);Mt(e.BYTES,
 "BYTES"),Mt(e.BITS,"BITS");for(let t of ns)Et(e[t],"field."+t);if(e.BYTES<1||e.BITS<1)throw new Error("invalid field: ex\
-pected BYTES/BITS > 0");if(e.ORDER<=V)throw new Error("invalid field: expected ORDER > 1, got "+e.ORDER);return e}function Ae(e,t,n=!1){Nt(e),ge(t,"nums"),ct(n,"passZero");let r=e,o=new Array(t.length).fill(n?r.ZERO:void 0),s=t.reduce(
+pected BYTES/BITS > 0");if(e.ORDER<=V)throw new Error("invalid field: expected ORDER > 1, got "+e.ORDER);return e}function Ee(e,t,n=!1){Nt(e),be(t,"nums"),ct(n,"passZero");let r=e,o=new Array(t.length).fill(n?r.ZERO:void 0),s=t.reduce(
 (c,f,l)=>r.is0(f)?c:(o[l]=c,r.mul(c,f)),r.ONE),i=r.inv(s);return t.reduceRight((c,f,l)=>r.is0(f)?c:(o[l]=r.mul(c,o[l]),r.
 mul(c,f)),i),o}function Dt(e,t){Nt(e);let n=e;an(n.ORDER,"FpLegendre");let r=(n.ORDER-V)/At,o=n.pow(t,r),s=n.eql(o,n.ONE),i=n.eql(o,n.ZERO),
 c=n.eql(o,n.neg(n.ONE));if(!s&&!i&&!c)throw new Error("invalid Legendre symbol result");return s?1:i?0:-1}function rs(e,t){if(t!==void 0&&_t(t),e<=et)throw new Error("invalid n length: expected positive n, got "+e);if(t!==void 0&&
 t<1)throw new Error("invalid n length: expected positive bit length, got "+t);let n=rn(e);if(t!==void 0&&t<n)throw new Error(
 `invalid n length: expected nBitLength (${t}) >= bitLen(n) (${n})`);let r=t!==void 0?t:n,o=Math.ceil(r/8);return{nBitLength:r,
-nByteLength:o}}var pr=new WeakMap,Ee=class{ORDER;BITS;BYTES;isLE;ZERO=et;ONE=V;_lengths;_mod;constructor(t,n={}){if(t<=V)
+nByteLength:o}}var hr=new WeakMap,xe=class{ORDER;BITS;BYTES;isLE;ZERO=et;ONE=V;_lengths;_mod;constructor(t,n={}){if(t<=V)
 throw new Error("invalid field: expected ORDER > 1, got "+t);let r;this.isLE=!1,dt(n,{},{BITS:"number",sqrt:"function",isLE:"\
 boolean",allowedLengths:"object",modFromBytes:"boolean"});let o=W(n,"BITS"),s=W(n,"sqrt"),i=W(n,"isLE"),c=W(n,"allowedLe\
 ngths"),f=W(n,"modFromBytes");typeof o=="number"&&(r=o),typeof s=="function"&&Object.defineProperty(this,"sqrt",{value:s,
@@ -346,30 +344,30 @@ s");this.ORDER=t,this.BITS=l,this.BYTES=d,Object.freeze(this)}create(t){return Q
 bigint")throw new TypeError("invalid field element: expected bigint, got "+typeof t);return et<=t&&t<this.ORDER}is0(t){return t===
 et}isValidNot0(t){return!this.is0(t)&&this.isValid(t)}isOdd(t){return(t&V)===V}neg(t){return Q(-t,this.ORDER)}eql(t,n){return t===
 n}sqr(t){return Q(t*t,this.ORDER)}add(t,n){return Q(t+n,this.ORDER)}sub(t,n){return Q(t-n,this.ORDER)}mul(t,n){return Q(
-t*n,this.ORDER)}pow(t,n){return Qo(t,n,this.ORDER)}div(t,n){return Q(t*hr(n,this.ORDER),this.ORDER)}sqrN(t){return t*t}addN(t,n){
-return t+n}subN(t,n){return t-n}mulN(t,n){return t*n}inv(t){return hr(t,this.ORDER)}sqrt(t){let n=pr.get(this);return n||
-pr.set(this,n=es(this.ORDER)),n(this,t)}toBytes(t){return this.isLE?dr(t,this.BYTES):tn(t,this.BYTES)}fromBytes(t,n=!1){
+t*n,this.ORDER)}pow(t,n){return Qo(t,n,this.ORDER)}div(t,n){return Q(t*lr(n,this.ORDER),this.ORDER)}sqrN(t){return t*t}addN(t,n){
+return t+n}subN(t,n){return t-n}mulN(t,n){return t*n}inv(t){return lr(t,this.ORDER)}sqrt(t){let n=hr.get(this);return n||
+hr.set(this,n=es(this.ORDER)),n(this,t)}toBytes(t){return this.isLE?ur(t,this.BYTES):tn(t,this.BYTES)}fromBytes(t,n=!1){
 ot(t),ct(n,"skipValidation");let{_lengths:r,BYTES:o,isLE:s,ORDER:i,_mod:c}=this;if(r){if(t.length<1||!r.includes(t.length)||
 t.length>o)throw new Error("Field.fromBytes: expected "+r+" bytes, got "+t.length);let l=new Uint8Array(o);l.set(t,s?0:l.
 length-t.length),t=l}if(t.length!==o)throw new Error("Field.fromBytes: expected "+o+" bytes, got "+t.length);let f=s?vt(
-t):xe(t);if(c&&(f=Q(f,i)),!n&&!this.isValid(f))throw new Error("invalid field element: outside of range 0..ORDER");return f}invertBatch(t){
-return Ae(this,t,!0)}cmov(t,n,r){return ct(r,"condition"),r?n:t}};function Te(e,t={}){return Object.freeze(Ee.prototype),
-new Ee(e,t)}var un=BigInt(0),Ct=BigInt(1),os=BigInt(4),cn=16,Ar=128,ss=5,Tr=2**31;function Ht(e){let t=e;if(typeof t!="function")throw new TypeError(
+t):ge(t);if(c&&(f=Q(f,i)),!n&&!this.isValid(f))throw new Error("invalid field element: outside of range 0..ORDER");return f}invertBatch(t){
+return Ee(this,t,!0)}cmov(t,n,r){return ct(r,"condition"),r?n:t}};function Ae(e,t={}){return Object.freeze(xe.prototype),
+new xe(e,t)}var un=BigInt(0),Ct=BigInt(1),os=BigInt(4),cn=16,Er=128,ss=5,Ar=2**31;function Ht(e){let t=e;if(typeof t!="function")throw new TypeError(
 '"Point" expected constructor, got type='+typeof e);Et(t.fromAffine,"Point.fromAffine"),Et(t.fromBytes,"Point.fromBytes"),
-Et(t.fromHex,"Point.fromHex"),mt(t.BASE,"Point.BASE"),mt(t.ZERO,"Point.ZERO"),Nt(t.Fp),Nt(t.Fn)}function Or(e,t){Ht(e),Sr(
-t,e);let n=Ae(e.Fp,t.map(r=>r.Z));return t.map((r,o)=>e.fromAffine(r.toAffine(n[o])))}function is(e,t,n=1){if(_t(e,"wind\
+Et(t.fromHex,"Point.fromHex"),mt(t.BASE,"Point.BASE"),mt(t.ZERO,"Point.ZERO"),Nt(t.Fp),Nt(t.Fn)}function Br(e,t){Ht(e),Or(
+t,e);let n=Ee(e.Fp,t.map(r=>r.Z));return t.map((r,o)=>e.fromAffine(r.toAffine(n[o])))}function is(e,t,n=1){if(_t(e,"wind\
 owSize"),e<n||e>t)throw new RangeError("invalid window size, expected ["+n+".."+t+"], got W="+e)}function as(e,t){let n=e*
-(4*t+128);if(n>Tr)throw new RangeError("invalid window size: table would need ~"+Math.ceil(n/2**20)+" MiB, max "+Tr/2**20+
+(4*t+128);if(n>Ar)throw new RangeError("invalid window size: table would need ~"+Math.ceil(n/2**20)+" MiB, max "+Ar/2**20+
 " MiB")}function cs(e,t){if(e!==void 0){Et(e,"randomBytes");try{let n=e(t);if(!qt(n)||n.length!==t)return}catch{return}return e}}
-function Sr(e,t){ge(e,"points"),e.forEach((n,r)=>{if(!(n instanceof t))throw new Error("invalid point at index "+r)})}function fs(e,t,n){
+function Or(e,t){be(e,"points"),e.forEach((n,r)=>{if(!(n instanceof t))throw new Error("invalid point at index "+r)})}function fs(e,t,n){
 if(!Array.isArray(e))throw new Error("array of scalars expected");e.forEach((r,o)=>{if(!(n===void 0?t.isValid(r):wt(r)&&
-r<n))throw new Error("invalid scalar at index "+o)})}var jr=new WeakMap;function fn(e){return jr.get(e)||1}function us(e,t){
+r<n))throw new Error("invalid scalar at index "+o)})}var Sr=new WeakMap;function fn(e){return Sr.get(e)||1}function us(e,t){
 let n=e.double(),r=[e];for(let o=1;o<t;o++)r.push(r[o-1].add(n));return r}function ds(e,t){let n=2**t,r=n/2,o=BigInt(n-1),
 s=[];for(;e>un;){let i=0;e&Ct&&(i=Number(e&o),i>=r&&(i-=n),e-=BigInt(i)),s.push(i),e>>=Ct}return s}function ls(e,t,n){let r=2**
 t,o=r/2,s=BigInt(r-1),i=BigInt(t),c=[];for(let f=0;f<n;f++){let l=Number(e&s);e>>=i,l>o&&(l-=r,e+=Ct),c.push(l)}if(e!==un)
 throw new Error("invalid wnaf");return c}function hs(e,t,n){let r=0;for(let s of n)r=Math.max(r,s.length);let o=e;for(let s=r-
 1;s>=0;s--){s!==r-1&&(o=o.double());for(let i=0;i<n.length;i++){let c=n[i][s];if(c){let f=t[i][Math.abs(c)-1>>1];o=o.add(
-c<0?f.negate():f)}}}return o}var Be=class{Point;BASE;ZERO;randomBytes;wnafPrecomputes=new WeakMap;baseCanBeBlinded;bits;constructor(t,n){
+c<0?f.negate():f)}}}return o}var Te=class{Point;BASE;ZERO;randomBytes;wnafPrecomputes=new WeakMap;baseCanBeBlinded;bits;constructor(t,n){
 Ht(t),this.randomBytes=cs(n,cn),this.Point=t,this.BASE=t.BASE,this.ZERO=t.ZERO,this.bits=t.Fn.BITS}buildWnafTable(t,n,r){
 let o=Math.ceil(r/n)+1,s=2**(n-1),i=[],c=t;for(let f=0;f<o;f++){let l=c;for(let d=0;d<s;d++)i.push(l),l=l.add(c);c=i[i.length-
 1].double()}return{W:n,bits:r,windows:o,comp:i}}wnafCachedCT(t,n){let{W:r,windows:o,comp:s}=t,i=2**(r-1),c=ls(n,r,o),f=this.
@@ -381,8 +379,8 @@ point" expected Point instance, got type='+typeof t)}validateMulInput(t,n){if(th
 ORDER))throw new Error("invalid scalar")}runCT(t,n,r,o){let s=fn(t);return s===1?this.fixedWindowCT(t,n,r):this.wnafCachedCT(
 this.getWnafPrecomputes(s,t,r,o),n)}mulCT(t,n,r){return this.validateMulInput(t,n),this.runCT(t,n,this.bits,r)}mulCTBlinded(t,n,r){
 if(this.validateMulInput(t,n),this.randomBytes===void 0)throw new Error("randomBytes is required for scalar blinding");let o=this.
-Point.Fn.BITS+Ar,s=this.randomBytes(cn);if(!qt(s)||s.length!==cn)throw new Error("randomBytes returned invalid byte arra\
-y");s[0]=s[0]&63|128;let i=n+xe(s)*this.Point.Fn.ORDER;return this.runCT(t,i,o,r)}fixedWindowCT(t,n,r){let o=ss,s=1<<o,i=lr(
+Point.Fn.BITS+Er,s=this.randomBytes(cn);if(!qt(s)||s.length!==cn)throw new Error("randomBytes returned invalid byte arra\
+y");s[0]=s[0]&63|128;let i=n+ge(s)*this.Point.Fn.ORDER;return this.runCT(t,i,o,r)}fixedWindowCT(t,n,r){let o=ss,s=1<<o,i=dr(
 o),c=new Array(s);c[0]=this.ZERO;for(let d=1;d<s;d++)c[d]=c[d-1].add(t);let f=Math.ceil(r/o),l=this.ZERO;for(let d=f-1;d>=
 0;d--){if(d!==f-1)for(let T=0;T<o;T++)l=l.double();let h=Number(n>>BigInt(d*o)&i),p=c[0];for(let T=1;T<s;T++)p=T===h?c[T]:
 p;l=l.add(p)}return{p:l,f:l}}shouldBlind(t,n){return this.randomBytes===void 0?!1:n===Ct?!0:t!==this.BASE?!1:(this.baseCanBeBlinded===
@@ -390,56 +388,56 @@ void 0&&(this.baseCanBeBlinded=this.mulUnsafe(this.BASE,this.Point.Fn.ORDER).is0
 return this.shouldBlind(t,r)?this.mulCTBlinded(t,n,o):this.mulCT(t,n,o)}mulUnsafe(t,n,r){if(this.assertPoint(t),!wt(n))throw new Error(
 "invalid scalar");let o=fn(t);if(o===1||n>=this.Point.Fn.ORDER)return ps(this.Point,[t],[n],!0);let s=this.getWnafPrecomputes(
 o,t,this.bits,r);return this.wnafCachedCT(s,n).p}setWindowSize(t,n){this.assertPoint(t),is(n,this.bits);let r=Math.ceil(
-(this.bits+Ar)/n)+1;as(r*2**(n-1),this.Point.Fp.BYTES),jr.set(t,n),this.wnafPrecomputes.delete(t)}hasWindowSize(t){return fn(
-t)!==1}};function ps(e,t,n,r=!1){if(Ht(e),Sr(t,e),ct(r,"allowOversized"),fs(n,e.Fn,r?e.Fn.ORDER**os:void 0),t.length!==n.
+(this.bits+Er)/n)+1;as(r*2**(n-1),this.Point.Fp.BYTES),Sr.set(t,n),this.wnafPrecomputes.delete(t)}hasWindowSize(t){return fn(
+t)!==1}};function ps(e,t,n,r=!1){if(Ht(e),Or(t,e),ct(r,"allowOversized"),fs(n,e.Fn,r?e.Fn.ORDER**os:void 0),t.length!==n.
 length)throw new Error("arrays of points and scalars must have equal length");let o=t.map(i=>us(i,4)),s=n.map(i=>ds(i,4));
-return hs(e.ZERO,o,s)}function Br(e,t,n){if(t){if(t.ORDER!==e)throw new Error("Field.ORDER must match order: Fp == p, Fn == n");return Nt(t),t}else
-return Te(e,{isLE:n})}function Rr(e,t,n={},r){if(e!=="weierstrass"&&e!=="edwards")throw new Error('expected curve type "\
+return hs(e.ZERO,o,s)}function Tr(e,t,n){if(t){if(t.ORDER!==e)throw new Error("Field.ORDER must match order: Fp == p, Fn == n");return Nt(t),t}else
+return Ae(e,{isLE:n})}function jr(e,t,n={},r){if(e!=="weierstrass"&&e!=="edwards")throw new Error('expected curve type "\
 weierstrass" or "edwards"');if(r===void 0&&(r=e==="edwards"),!t||typeof t!="object")throw new Error(`expected valid ${e}\
  CURVE object`);dt(n);let o=e==="weierstrass"?"b":"d",s={};for(let f of["p","n","h","Gx","Gy","a",o]){let l=W(t,f);l!==void 0&&
 (s[f]=l)}for(let f of["p","n","h"]){let l=s[f];if(!(wt(l)&&l!==un))throw new Error(`CURVE.${f} must be positive bigint`)}
-let i=Br(s.p,W(n,"Fp"),r),c=Br(s.n,W(n,"Fn"),r);for(let f of["Gx","Gy","a",o])if(!i.isValid(s[f]))throw new Error(`CURVE\
-.${f} must be valid field element of CURVE.Fp`);return t=Object.freeze({...t,...s}),{CURVE:t,Fp:i,Fn:c}}function Ir(e,t){
-return function(r){let o=e(r);return{secretKey:o,publicKey:t(o)}}}var Oe=BigInt(0),Wt=BigInt(1),Se=BigInt(2),ys=BigInt(4),_r=BigInt(8);function ms(e,t,n,r){let o=e.sqr(n),s=e.sqr(r),i=e.
-add(e.mul(t.a,o),s),c=e.add(e.ONE,e.mul(t.d,e.mul(o,s)));return e.eql(i,c)}function vr(e,t={}){dt(t,{},{FpFnLE:"boolean"},
-"extraOpts");let n=t,r=Rr("edwards",e,n,W(n,"FpFnLE")),{Fp:o,Fn:s}=r,i=r.CURVE,{h:c}=i;if(Dt(o,i.a)!==1)throw new Error(
+let i=Tr(s.p,W(n,"Fp"),r),c=Tr(s.n,W(n,"Fn"),r);for(let f of["Gx","Gy","a",o])if(!i.isValid(s[f]))throw new Error(`CURVE\
+.${f} must be valid field element of CURVE.Fp`);return t=Object.freeze({...t,...s}),{CURVE:t,Fp:i,Fn:c}}function Rr(e,t){
+return function(r){let o=e(r);return{secretKey:o,publicKey:t(o)}}}var Be=BigInt(0),Wt=BigInt(1),Oe=BigInt(2),ys=BigInt(4),Ir=BigInt(8);function ms(e,t,n,r){let o=e.sqr(n),s=e.sqr(r),i=e.
+add(e.mul(t.a,o),s),c=e.add(e.ONE,e.mul(t.d,e.mul(o,s)));return e.eql(i,c)}function _r(e,t={}){dt(t,{},{FpFnLE:"boolean"},
+"extraOpts");let n=t,r=jr("edwards",e,n,W(n,"FpFnLE")),{Fp:o,Fn:s}=r,i=r.CURVE,{h:c}=i;if(Dt(o,i.a)!==1)throw new Error(
 "edwards: CURVE.a must be a square in Fp for complete addition formulas");if(Dt(o,i.d)!==-1)throw new Error("edwards: CU\
 RVE.d must be a non-square in Fp for complete addition formulas");dt(n,{},{uvRatio:"function",randomBytes:"function"});let f=W(
-n,"randomBytes")??Je,l=W(n,"uvRatio"),d=Se<<BigInt(o.BYTES*8)-Wt;if(!o.isLE)throw new RangeError("edwards: Fp must be li\
+n,"randomBytes")??Je,l=W(n,"uvRatio"),d=Oe<<BigInt(o.BYTES*8)-Wt;if(!o.isLE)throw new RangeError("edwards: Fp must be li\
 ttle-endian");if(o.ORDER>=d>>Wt)throw new RangeError("edwards: Fp needs a spare top bit for the sign of x, use wider Fp");
 function h(A){if(!o.isOdd)throw new Error("Field does not have .isOdd()");return o.isOdd(A)}let p=l===void 0?(A,y)=>{try{
-return{isValid:!0,value:o.sqrt(o.div(A,y))}}catch{return{isValid:!1,value:Oe}}}:l;if(!ms(o,i,i.Gx,i.Gy))throw new Error(
+return{isValid:!0,value:o.sqrt(o.div(A,y))}}catch{return{isValid:!1,value:Be}}}:l;if(!ms(o,i,i.Gx,i.Gy))throw new Error(
 "bad curve params: generator point");let T=o.eql(i.a,o.neg(o.ONE))?A=>o.neg(A):o.eql(i.a,o.ONE)?A=>A:A=>o.mul(i.a,A);function O(A,y,w=!1){
-let b=w?Wt:Oe;return nn("coordinate "+A,y,b,o.ORDER),y}function I(A){if(!(A instanceof E))throw new Error("EdwardsPoint \
+let b=w?Wt:Be;return nn("coordinate "+A,y,b,o.ORDER),y}function I(A){if(!(A instanceof E))throw new Error("EdwardsPoint \
 expected")}class E{static BASE=new E(i.Gx,i.Gy,o.ONE,o.mul(i.Gx,i.Gy));static ZERO=new E(o.ZERO,o.ONE,o.ONE,o.ZERO);static Fp=o;static Fn=s;X;Y;Z;T;constructor(y,w,b,L){
 this.X=O("x",y),this.Y=O("y",w),this.Z=O("z",b,!0),this.T=O("t",L),Object.freeze(this)}static CURVE(){return i}static fromAffine(y){
 if(y instanceof E)throw new Error("extended point not allowed");let{x:w,y:b}=y||{};return O("x",w),O("y",b),new E(w,b,o.
 ONE,o.mul(w,b))}static fromBytes(y,w=!1){let b=o.BYTES,{a:L,d:v}=i;y=bt(ot(y,b,"point")),ct(w,"zip215");let k=bt(y),R=y[b-
-1];k[b-1]=R&-129;let j=vt(k),N=w?d:o.ORDER;nn("point.y",j,Oe,N);let U=o.sqr(j),$=o.sub(U,o.ONE),q=o.sub(o.mulN(v,U),L),{
+1];k[b-1]=R&-129;let j=vt(k),N=w?d:o.ORDER;nn("point.y",j,Be,N);let U=o.sqr(j),$=o.sub(U,o.ONE),q=o.sub(o.mulN(v,U),L),{
 isValid:m,value:x}=p($,q);if(!m)throw new RangeError("bad point: invalid y coordinate");let B=h(x),S=(R&128)!==0;if(!w&&
 o.is0(x)&&S)throw new RangeError("bad point: x=0 and x_0=1");return S!==B&&(x=o.neg(x)),E.fromAffine({x,y:w?o.create(j):
-j})}static fromHex(y,w=!1){return E.fromBytes(fr(y),w)}get x(){return this.toAffine().x}get y(){return this.toAffine().y}precompute(y=6,w=!0){
-return ct(w,"isLazy"),F.setWindowSize(this,y),w||this.multiply(Se),this}assertValidity(){let y=this,{a:w,d:b}=i;if(y.is0())
+j})}static fromHex(y,w=!1){return E.fromBytes(cr(y),w)}get x(){return this.toAffine().x}get y(){return this.toAffine().y}precompute(y=6,w=!0){
+return ct(w,"isLazy"),F.setWindowSize(this,y),w||this.multiply(Oe),this}assertValidity(){let y=this,{a:w,d:b}=i;if(y.is0())
 throw new RangeError("bad point: ZERO");let{X:L,Y:v,Z:k,T:R}=y,j=o.sqr(L),N=o.sqr(v),U=o.sqr(k),$=o.sqr(U),q=o.mul(j,w),
 m=o.mul(o.add(q,N),U),x=o.add($,o.mul(b,o.mul(j,N)));if(!o.eql(m,x))throw new RangeError("bad point: equation left != ri\
 ght (1)");let B=o.mul(L,v),S=o.mul(k,R);if(!o.eql(B,S))throw new RangeError("bad point: equation left != right (2)")}equals(y){
 I(y);let{X:w,Y:b,Z:L}=this,{X:v,Y:k,Z:R}=y,j=o.mul(w,R),N=o.mul(v,L),U=o.mul(b,R),$=o.mul(k,L);return o.eql(j,N)&&o.eql(
 U,$)}is0(){return this.equals(E.ZERO)}negate(){return new E(o.neg(this.X),this.Y,this.Z,o.neg(this.T))}double(){let{X:y,
-Y:w,Z:b}=this,L=o.sqr(y),v=o.sqr(w),k=o.mul(o.sqr(b),Se),R=T(L),j=o.addN(y,w),N=o.sub(o.subN(o.sqr(j),L),v),U=o.addN(R,v),
+Y:w,Z:b}=this,L=o.sqr(y),v=o.sqr(w),k=o.mul(o.sqr(b),Oe),R=T(L),j=o.addN(y,w),N=o.sub(o.subN(o.sqr(j),L),v),U=o.addN(R,v),
 $=o.subN(U,k),q=o.subN(R,v),m=o.mul(N,$),x=o.mul(U,q),B=o.mul(N,q),S=o.mul($,U);return new E(m,x,S,B)}add(y){I(y);let{d:w}=i,
 {X:b,Y:L,Z:v,T:k}=this,{X:R,Y:j,Z:N,T:U}=y,$=o.mul(b,R),q=o.mul(L,j),m=o.mul(o.mulN(k,w),U),x=o.mul(v,N),B=o.sub(o.subN(
 o.mulN(o.addN(b,L),o.addN(R,j)),$),q),S=o.subN(x,m),M=o.addN(x,m),C=o.sub(q,T($)),u=o.mul(B,S),a=o.mul(M,C),g=o.mul(B,C),
 G=o.mul(S,M);return new E(u,a,G,g)}subtract(y){return I(y),this.add(y.negate())}multiply(y){if(!s.isValidNot0(y))throw new RangeError(
 "invalid scalar: expected 1 <= sc < curve.n");let{p:w,f:b}=F.mulSecret(this,y,c,P);return P([w,b])[0]}multiplyUnsafe(y){
-if(!s.isValid(y))throw new RangeError("invalid scalar: expected 0 <= sc < curve.n");return y===Oe?E.ZERO:this.is0()||y===
+if(!s.isValid(y))throw new RangeError("invalid scalar: expected 0 <= sc < curve.n");return y===Be?E.ZERO:this.is0()||y===
 Wt?this:F.mulUnsafe(this,y,P)}isSmallOrder(){return this.clearCofactor().is0()}isTorsionFree(){return F.mulUnsafe(this,i.
 n).is0()}toAffine(y){let w=this,b=y;if(b!=null&&typeof b!="bigint")throw new TypeError('"invertedZ" expected bigint, got\
- type='+typeof b);let{X:L,Y:v,Z:k}=w,R=w.is0();b==null&&(b=R?o.create(_r):o.inv(k));let j=o.mul(L,b),N=o.mul(v,b),U=o.mul(
+ type='+typeof b);let{X:L,Y:v,Z:k}=w,R=w.is0();b==null&&(b=R?o.create(Ir):o.inv(k));let j=o.mul(L,b),N=o.mul(v,b),U=o.mul(
 k,b);if(R)return{x:o.ZERO,y:o.ONE};if(!o.eql(U,o.ONE))throw new Error("invZ was invalid");return{x:j,y:N}}clearCofactor(){
-return c===Wt?this:c===Se?this.double():c===ys?this.double().double():c===_r?this.double().double().double():this.multiplyUnsafe(
-c)}toBytes(){let{x:y,y:w}=this.toAffine(),b=o.toBytes(w);return b[b.length-1]|=h(y)?128:0,b}toHex(){return cr(this.toBytes())}toString(){
-return`<Point ${this.is0()?"ZERO":this.toHex()}>`}}let P=A=>Or(E,A),F=new Be(E,f);return F.bits>=6&&E.BASE.precompute(6),
-Object.freeze(E.prototype),Object.freeze(E),E}function Nr(e,t,n={}){if(Ht(e),typeof t!="function")throw new Error('"hash" function param is required');let r=t,o=n;dt(
+return c===Wt?this:c===Oe?this.double():c===ys?this.double().double():c===Ir?this.double().double().double():this.multiplyUnsafe(
+c)}toBytes(){let{x:y,y:w}=this.toAffine(),b=o.toBytes(w);return b[b.length-1]|=h(y)?128:0,b}toHex(){return ar(this.toBytes())}toString(){
+return`<Point ${this.is0()?"ZERO":this.toHex()}>`}}let P=A=>Br(E,A),F=new Te(E,f);return F.bits>=6&&E.BASE.precompute(6),
+Object.freeze(E.prototype),Object.freeze(E),E}function vr(e,t,n={}){if(Ht(e),typeof t!="function")throw new Error('"hash" function param is required');let r=t,o=n;dt(
 o,{},{adjustScalarBytes:"function",randomBytes:"function",domain:"function",prehash:"function",zip215:"boolean",mapToCurve:"\
 function",toMontgomery:"function",toMontgomerySecret:"function"});let s=W(o,"prehash"),{BASE:i,Fp:c,Fn:f}=e;if(!f.isLE)throw new RangeError(
 "eddsa: Fn must be little-endian");let l=r.outputLen,d=2*c.BYTES;if(l!==void 0&&(Mt(l,"hash.outputLen"),l!==d))throw new Error(
@@ -462,76 +460,77 @@ m===void 0?h(j.seed):m,ot(m,j.seed,"seed")}function U(m){return qt(m)&&m.length=
 ct(x,"zip215");try{return!!e.fromBytes(m,x===void 0?v.zip215:x)}catch{return!1}}let q={getExtendedPublicKey:y,randomSecretKey:N,
 isValidSecretKey:U,isValidPublicKey:$,toMontgomery(m){if(p===void 0)throw new Error("Montgomery conversion is not suppor\
 ted for this curve");return p(e.fromBytes(m))},toMontgomerySecret(m){if(T===void 0)throw new Error("Montgomery conversio\
-n is not supported for this curve");return T(m)}};return Object.freeze(j),Object.freeze(q),Object.freeze({keygen:Ir(N,w),
-getPublicKey:w,sign:L,verify:k,utils:q,Point:e,lengths:j})}var dn=BigInt(1),Lr=BigInt(2);var ws=BigInt(5),bs=BigInt(8),ln=BigInt("0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffed"),gs={p:ln,n:BigInt(
+n is not supported for this curve");return T(m)}};return Object.freeze(j),Object.freeze(q),Object.freeze({keygen:Rr(N,w),
+getPublicKey:w,sign:L,verify:k,utils:q,Point:e,lengths:j})}var dn=BigInt(1),Nr=BigInt(2);var ws=BigInt(5),bs=BigInt(8),ln=BigInt("0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffed"),gs={p:ln,n:BigInt(
 "0x1000000000000000000000000000000014def9dea2f79cd65812631a5cf5d3ed"),h:bs,a:BigInt("0x7ffffffffffffffffffffffffffffffff\
 fffffffffffffffffffffffffffffec"),d:BigInt("0x52036cee2b6ffe738cc740797779e89800700a4d4141d8ab75eb4dca135978a3"),Gx:BigInt(
 "0x216936d3cd6e53fec0a4e231fdd6dc5c692cc7609525a7b2c9562d608f25d51a"),Gy:BigInt("0x6666666666666666666666666666666666666\
 666666666666666666666666658")};function xs(e){let t=BigInt(10),n=BigInt(20),r=BigInt(40),o=BigInt(80),s=ln,c=e*e%s*e%s,f=ut(
-c,Lr,s)*c%s,l=ut(f,dn,s)*e%s,d=ut(l,ws,s)*l%s,h=ut(d,t,s)*d%s,p=ut(h,n,s)*h%s,T=ut(p,r,s)*p%s,O=ut(T,o,s)*T%s,I=ut(O,o,s)*
-T%s,E=ut(I,t,s)*d%s;return{pow_p_5_8:ut(E,Lr,s)*e%s,b2:c}}function Pr(e){return e[0]&=248,e[31]&=127,e[31]|=64,e}var kr=BigInt(
+c,Nr,s)*c%s,l=ut(f,dn,s)*e%s,d=ut(l,ws,s)*l%s,h=ut(d,t,s)*d%s,p=ut(h,n,s)*h%s,T=ut(p,r,s)*p%s,O=ut(T,o,s)*T%s,I=ut(O,o,s)*
+T%s,E=ut(I,t,s)*d%s;return{pow_p_5_8:ut(E,Nr,s)*e%s,b2:c}}function Ur(e){return e[0]&=248,e[31]&=127,e[31]|=64,e}var Lr=BigInt(
 "19681161376707505956807079304988542015446066515923890162744021073123829784752");function Es(e,t){let n=ln,r=Q(t*t*t,n),
-o=Q(r*r*t,n),s=xs(e*o).pow_p_5_8,i=Q(e*r*s,n),c=Q(t*i*i,n),f=i,l=Q(i*kr,n),d=c===e,h=c===Q(-e,n),p=c===Q(-e*kr,n);return d&&
-(i=f),(h||p)&&(i=l),Er(i,n)&&(i=Q(-i,n)),{isValid:d||h,value:i}}var hn=vr(gs,{uvRatio:Es}),Ur=hn.Fp;function As(e){let{y:t}=e;
-return Ur.toBytes(Ur.div(dn+t,dn-t))}function Ts(e){let t=hn.Fp.BYTES;return rt(e,t),Pr(Ve(e.subarray(0,t))).slice(0,t)}function Bs(e){return Nr(hn,Ve,Object.assign({adjustScalarBytes:Pr,toMontgomery:As,toMontgomerySecret:Ts,zip215:!0},e))}
-var pn=Bs({});var $r="suiprivkey",Fr="qpzry9x8gf2tvdw0s3jn54khce6mua7l",Os=[996825010,642813549,513874426,1027748829,705979059],Ss=6;function qr(e){
+o=Q(r*r*t,n),s=xs(e*o).pow_p_5_8,i=Q(e*r*s,n),c=Q(t*i*i,n),f=i,l=Q(i*Lr,n),d=c===e,h=c===Q(-e,n),p=c===Q(-e*Lr,n);return d&&
+(i=f),(h||p)&&(i=l),xr(i,n)&&(i=Q(-i,n)),{isValid:d||h,value:i}}var hn=_r(gs,{uvRatio:Es}),kr=hn.Fp;function As(e){let{y:t}=e;
+return kr.toBytes(kr.div(dn+t,dn-t))}function Ts(e){let t=hn.Fp.BYTES;return rt(e,t),Ur(Ve(e.subarray(0,t))).slice(0,t)}function Bs(e){return vr(hn,Ve,Object.assign({adjustScalarBytes:Ur,toMontgomery:As,toMontgomerySecret:Ts,zip215:!0},e))}
+var pn=Bs({});var Pr="suiprivkey",$r="qpzry9x8gf2tvdw0s3jn54khce6mua7l",Os=[996825010,642813549,513874426,1027748829,705979059],Ss=6;function Fr(e){
 let t=e.trim(),n=/^[A-Za-z0-9+/]{44}$/.test(t)?Uint8Array.fromBase64(t):js(t.toLowerCase());if(n[0]!==xt)throw new TypeError(
-"Invalid key: the ledger accepts only Ed25519 keys.");return n.subarray(1)}function js(e){let t=new RegExp(`^${$r}1([${Fr}\
+"Invalid key: the ledger accepts only Ed25519 keys.");return n.subarray(1)}function js(e){let t=new RegExp(`^${Pr}1([${$r}\
 ]{59})$`).exec(e)?.[1];if(t===void 0)throw new TypeError("Invalid key: expected suiprivkey1\u2026, or the base64 form of a ze\
-ro byte and 32 bytes.");let n=Array.from(t,s=>Fr.indexOf(s)),r=Array.from($r,s=>s.charCodeAt(0));if(Rs([...r.map(s=>s>>5),
+ro byte and 32 bytes.");let n=Array.from(t,s=>$r.indexOf(s)),r=Array.from(Pr,s=>s.charCodeAt(0));if(Rs([...r.map(s=>s>>5),
 0,...r.map(s=>s&31),...n])!==1)throw new TypeError("Invalid key: its checksum is wrong, so it may have a typo.");let o=n.
 slice(0,-Ss).reduce((s,i)=>s+i.toString(2).padStart(5,"0"),"");return Uint8Array.from(o.match(/.{8}/g)??[],s=>Number.parseInt(
 s,2))}function Rs(e){return e.reduce((t,n)=>Os.reduce((r,o,s)=>t>>25+s&1?r^o:r,(t&33554431)<<5^n),1)}var yn=32,Vt=class e{address;#e;#t;constructor(t){this.#e=Uint8Array.from(t),this.#t=pn.getPublicKey(this.#e),this.address=
 tr(this)}static generate(){return new e(jn(yn))}static fromSeed(t){if(t.length!==yn)throw new RangeError(`A seed has ${yn}\
- bytes, not ${t.length}.`);return new e(t)}static parse(t){return new e(qr(t))}export(){return Tt([Uint8Array.of(xt),this.#e]).
+ bytes, not ${t.length}.`);return new e(t)}static parse(t){return new e(Fr(t))}export(){return Tt([Uint8Array.of(xt),this.#e]).
 toBase64()}getKeyScheme(){return"ED25519"}getPublicKey(){return{toRawBytes:()=>this.#t.slice()}}sign(t){return Promise.resolve(
-pn.sign(t,this.#e))}};var Is=1024,Mr="This is not a wallet's key file. Choose a file that this page or the command walrus generate-wallet has \
-saved.";function Dr(){let e=Vt.generate(),t=URL.createObjectURL(new Blob([`${e.export()}
+pn.sign(t,this.#e))}};var Is=1024,qr="This is not a wallet's key file. Choose a file that this page or the command walrus generate-wallet has \
+saved.";function Mr(){let e=Vt.generate(),t=URL.createObjectURL(new Blob([`${e.export()}
 `],{type:"application/octet-stream"}));return D("a",{href:t,download:"wallet.key"}).click(),URL.revokeObjectURL(t),e.address}
-async function Cr(e,t){if(/\.(protocol|network)\.key$/.test(e.name))throw new tt("This is a storage node's key, which do\
-es not belong in a page.");if(e.size>Is)throw new tt(Mr);let n=_s(await e.text()),r=(await Jt(t)).find(o=>o.account===n.
+async function Dr(e,t){if(/\.(protocol|network)\.key$/.test(e.name))throw new tt("This is a storage node's key, which do\
+es not belong in a page.");if(e.size>Is)throw new tt(qr);let n=_s(await e.text()),r=(await Jt(t)).find(o=>o.account===n.
 address);if(r)throw new tt(`This key controls the storage node ${pt(r.name)}. Use it only with the command, not in a pag\
-e.`);return n}function _s(e){try{return Vt.parse(e)}catch(t){throw t instanceof TypeError?new tt(Mr,{cause:t}):t}}var Hr="walrus-wallet-unanswered:",vs=500,Ns=3e4,Ls=_({bytes:z,done:z,isVote:at});function Wr(e,t,n,r){let o=Hr+t.digest.
-toHex(),s=JSON.stringify({bytes:t.bytes.toBase64(),done:n.done,isVote:n.isVote??!1});return localStorage.setItem(o,s),Vr(
-e,o,s,r)}async function mn(e,t){let n=Object.entries(localStorage).filter(([o])=>o.startsWith(Hr)),r=[];for(let[o,s]of n)
-r.push((await Vr(e,o,s,t)).text);return r.length>0?r.join(" "):void 0}async function Vr(e,t,n,r){let o=Ut(n,Ls);for(let s=vs;;s=
+e.`);return n}function _s(e){try{return Vt.parse(e)}catch(t){throw t instanceof TypeError?new tt(qr,{cause:t}):t}}var Cr="walrus-wallet-unanswered:",vs=500,Ns=3e4,Ls=_({bytes:z,done:z,isVote:at});function Hr(e,t,n,r){let o=Cr+t.digest.
+toHex(),s=JSON.stringify({bytes:t.bytes.toBase64(),done:n.done,isVote:n.isVote??!1});return localStorage.setItem(o,s),Wr(
+e,o,s,r)}async function mn(e,t){let n=Object.entries(localStorage).filter(([o])=>o.startsWith(Cr)),r=[];for(let[o,s]of n)
+r.push((await Wr(e,o,s,t)).text);return r.length>0?r.join(" "):void 0}async function Wr(e,t,n,r){let o=Ut(n,Ls);for(let s=vs;;s=
 Math.min(2*s,Ns)){let i=await ks(e,o);if(i)return localStorage.removeItem(t),i;r(),await new Promise(c=>setTimeout(c,s))}}
-async function ks(e,{bytes:t,done:n,isVote:r}){try{return Us(await ye(e,"transactions",Uint8Array.fromBase64(t)),n,r)}catch(o){
+async function ks(e,{bytes:t,done:n,isVote:r}){try{return Us(await pe(e,"transactions",Uint8Array.fromBase64(t)),n,r)}catch(o){
 let s=ze(o);return s===void 0?void 0:{isDone:s==="EExpiredTransaction"?void 0:!1,text:It(s,r)}}}function Us({reason:e,cost:t},n,r){
 if(e===void 0)return{isDone:!0,text:n};let o=t.other>0n?`Only the fee of ${ft(t.other)} was spent.`:"Nothing was spent.";
-return{isDone:!1,text:`${It(e,r)} ${o}`}}async function Gr(e,t,n){let{networkId:r,epoch:o,fees:s}=await Pn(e,void 0),i=await $n(e,t,0,void 0);if(!i?.balance)throw new tt(
+return{isDone:!1,text:`${It(e,r)} ${o}`}}var Se=1000000n;function Vr(e,t){let n=new Uint8Array(32);crypto.getRandomValues(n.subarray(0,16));let r=e.maxFee??t??0n;
+return t===void 0||r<Se?{...e,salt:n}:{...e,maxFee:r-new DataView(n.buffer).getBigUint64(0)%(r/100n)}}async function Gr(e,t,n){let{networkId:r,epoch:o,fees:s}=await Pn(e,void 0),i=await $n(e,t,0,void 0);if(!i?.balance)throw new tt(
 `${Ze} It needs some even for a transaction without a fee.`);let c={networkId:r,sender:t,nonce:i.nonce,expiryEpoch:o+1},
-f=await e.retries(void 0).run(()=>ye(e,"simulate",n.transaction.toBytes(c)));if(f.reason!==void 0)throw new tt(It(f.reason,
+f=await e.retries(void 0).run(()=>pe(e,"simulate",n.transaction.toBytes(c)));if(f.reason!==void 0)throw new tt(It(f.reason,
 n.isVote??!1));n.amount!==void 0&&Ps(i.balance,n.amount,Un(s));let l=f.cost.storage+f.cost.write,d=f.cost.other-(n.amount??
-0n),h=2n*d>pe?2n*d:pe,p=er({...c,maxFee:d>0n?h:void 0},s?.defaultMaxFee),{maxFee:T}=p,O=[...l>0n?[["Storage, at today's \
+0n),h=2n*d>Se?2n*d:Se,p=Vr({...c,maxFee:d>0n?h:void 0},s?.defaultMaxFee),{maxFee:T}=p,O=[...l>0n?[["Storage, at today's \
 price",ft(l)]]:[],["Fee",T===void 0?"none":`${ft(d)}, and at most ${ft(T)}`]];return{header:p,effect:n.describe(f),costs:O}}
 function Ps(e,t,n){if(t+n<=e)return;let r=Rt(e>n?e-n:0n);throw new tt(`The wallet must keep ${Rt(n)} WAL to be able to w\
 ithdraw. You can stake at most ${r} WAL.`)}var wn="The gateway has not answered yet. This page keeps sending the same transaction, which cannot be applied twice.",
 je=class{#e;#t;#n;#r;#s=!1;constructor(t){this.#e=t}async attach(t,n){if(this.#t={panel:t,page:n},await this.#c(),this.#s)
 return;let r=await this.#a(async()=>{let o=await mn(this.#e,()=>this.#i(wn));return o===void 0?void 0:{isDone:void 0,text:o}});
-r&&this.#i(r.text)}async act(t,n,r){let o=this.#n;if(!o||document.querySelector("dialog.wallet"))return;let s=new we,i=this.#s?
+r&&this.#i(r.text)}async act(t,n,r){let o=this.#n;if(!o||document.querySelector("dialog.wallet"))return;let s=new me,i=this.#s?
 {isDone:!1,text:"An earlier transaction has not been answered yet. Wait for its outcome at the top of the page."}:await this.#a(
 ()=>this.#o(t,r,o.account,o.fileName,s));i&&(s.showOutcome(i),i.isDone&&n.reset(),await s.closed,this.#t?.panel.catchFocus())}async#o(t,n,r,o,s){
 let i=this.#e,c=()=>{s.showProgress(wn),this.#i(wn)},f=async()=>{let I=await mn(i,c);if(I!==void 0)return this.#i(I),{isDone:!1,
 text:`Nothing new was sent, because an earlier transaction has been answered only now. ${I}`}},l=await f();if(l)return l;
-let d=await or(t,{gateway:i,owner:r.address,fields:n}),h=await Gr(i,r.address,d),p=["walrus",...d.command,"--wallet",o,"\
---url",i.url.href.replace(/\/$/,"")];if(!await s.ask(d.title,h,p.map(rr).join(" ")))return;let T=await f();if(T)return T;
-s.showProgress("Sending the transaction.");let O=await Wr(i,await d.transaction.sign(h.header,r),d,c);return this.#i(O.text),
-O}async#a(t){this.#s=!0;try{return await t()}catch(n){return{isDone:!1,text:Xe(n)}}finally{this.#s=!1}}#f(){this.#r=Dr(),
+let d=await rr(t,{gateway:i,owner:r.address,fields:n}),h=await Gr(i,r.address,d),p=["walrus",...d.command,"--wallet",o,"\
+--url",i.url.href.replace(/\/$/,"")];if(!await s.ask(d.title,h,p.map(nr).join(" ")))return;let T=await f();if(T)return T;
+s.showProgress("Sending the transaction.");let O=await Hr(i,await d.transaction.sign(h.header,r),d,c);return this.#i(O.text),
+O}async#a(t){this.#s=!0;try{return await t()}catch(n){return{isDone:!1,text:Xe(n)}}finally{this.#s=!1}}#f(){this.#r=Mr(),
 this.#i("Your browser downloads the new key as wallet.key. Open that file to see its address. Keep a copy: whoever has t\
-he file has the WAL, and nobody can replace it.")}async#u(t){try{this.#n={account:await Cr(t,this.#e),fileName:t.name}}catch(r){
+he file has the WAL, and nobody can replace it.")}async#u(t){try{this.#n={account:await Dr(t,this.#e),fileName:t.name}}catch(r){
 this.#i(Xe(r));return}let n=this.#r!==void 0&&this.#r!==this.#n.account.address;this.#r=void 0,this.#i(n?"The wallet is \
 open. This is another key than the one that you have just created.":"The wallet is open."),await this.#c(),this.#t?.panel.
 catchFocus()}async#d(){this.#n=void 0,this.#i("The wallet is closed."),await this.#c(),this.#t?.panel.catchFocus()}async#c(){
 let t=this.#n?.account.address;t===void 0?this.#t?.panel.showClosed(n=>{this.#u(n)},()=>this.#f()):this.#t?.panel.showOpen(
-t,()=>{this.#d()}),await this.#t?.page.invokeMethodAsync("ShowAccount",t??null)}#i(t){this.#t?.panel.say(t)}};var $s=3e4,Yr;function bc(e,t,n,r){let o=new Qt(e),s=Fs(r);if(s!==void 0){o.showObstacle(s);return}Yr??=qs(n),Yr.attach(
+t,()=>{this.#d()}),await this.#t?.page.invokeMethodAsync("ShowAccount",t??null)}#i(t){this.#t?.panel.say(t)}};var $s=3e4,Yr;function gc(e,t,n,r){let o=new Qt(e),s=Fs(r);if(s!==void 0){o.showObstacle(s);return}Yr??=qs(n),Yr.attach(
 o,t)}function Fs(e){if(!isSecureContext)return"This page has no wallet, because it was not loaded over HTTPS or from thi\
 s computer. Anybody on the way could change it and take your key. Use HTTPS, or the walrus command.";if(e.some(t=>URL.canParse(
 t)&&new URL(t).origin===location.origin))return"This page has no wallet, because stored web pages are served from the sa\
 me host and port, and could take your key. Use the walrus command, or ask the operator to give the dashboard an address \
 of its own."}function qs(e){let t=new je(new Kt(e,{maxAttempts:2,timeout:$s}));return document.addEventListener("submit",
 n=>{let r=n.target;if(!(r instanceof HTMLFormElement)||r.dataset.wallet===void 0)return;n.preventDefault();let o=new Map(
-[...new FormData(r,n.submitter)].map(([s,i])=>[s,String(i)]));t.act(r.dataset.wallet,r,o)}),t}export{bc as attach};
+[...new FormData(r,n.submitter)].map(([s,i])=>[s,String(i)]));t.act(r.dataset.wallet,r,o)}),t}export{gc as attach};
 /*! Bundled license information:
 
 @noble/curves/utils.js:

@@ -11,8 +11,6 @@ export const ED25519 = 0;
 /** The only encoding type. */
 export const RS2 = 1;
 
-const BASE58 = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
-
 export function addressOf(signer: Signer): string {
   const scheme = signer.getKeyScheme();
   if (scheme !== 'ED25519') throw new TypeError(`The ledger accepts only Ed25519 keys, not ${scheme}.`);
@@ -26,11 +24,4 @@ export function deriveObjectId(digest: Uint8Array, counter: number): string {
 
 export function deriveBlobId(size: number, rootHash: Uint8Array): string {
   return toBlobId(ledgerHash(new BcsWriter().u8(RS2).u64(size).fixed(rootHash).toBytes()));
-}
-
-/** A transaction's digest in base58, in which each leading zero byte is a digit of its own. */
-export function formatDigest(digest: Uint8Array): string {
-  let text = '';
-  for (let rest = BigInt(`0x${digest.toHex()}`); rest > 0n; rest /= 58n) text = BASE58.charAt(Number(rest % 58n)) + text;
-  return '1'.repeat([...digest, 1].findIndex((byte) => byte !== 0)) + text;
 }

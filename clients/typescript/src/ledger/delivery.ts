@@ -1,0 +1,103 @@
+import { BcsReader } from '../encoding/bcs-reader.ts';
+import type { Bytes } from '../encoding/bytes.ts';
+import { demand, parsing, WalrusError } from '../errors.ts';
+import type { Gateway } from '../gateway/gateway.ts';
+import type { Signer, WalrusClientOptions } from '../options.ts';
+import type { Calendar } from './calendar.ts';
+import { addressOf } from './ids.ts';
+import { findAccount, getInfo } from './queries.ts';
+import { addSalt } from './salt.ts';
+import type { Transaction } from './transaction.ts';
+
+const MAX_EFFECTS_BYTES = 4 << 20;
+const BINARY = { 'Content-Type': 'application/octet-stream', Accept: 'application/octet-stream' };
+const BASE58 = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
+
+export interface LedgerConnection {
+  readonly gateway: Gateway;
+  readonly options: WalrusClientOptions;
+  getState(signal: AbortSignal | undefined): Promise<{ readonly networkId: string; readonly calendar: Calendar }>;
+}
+
+/** Signs a transaction with the account's next nonce, and returns its outcome. It was aborted if that has a reason. */
+export async function signAndSend(
+  network: LedgerConnection,
+  signer: Signer,
+  transaction: Transaction,
+  minHeight: number,
+  signal: AbortSignal | undefined,
+): Promise<{ digest: Uint8Array; height: number; reason: string | undefined }> {
+  const { gateway, options } = network;
+  const sender = addressOf(signer);
+  for (let attempt = 1; ; attempt++) {
+    const [{ networkId, calendar }, { fees }] = await Promise.all([network.getState(signal), getInfo(gateway, signal)]);
+    const account = await findAccount(gateway, sender, minHeight, signal);
+    if (!account?.balance) {
+      const advice = 'On a development network, `walrus get-wal` supplies some.';
+      throw new WalrusError('Refused', `Account ${sender} has no WAL. ${advice}`, { reason: 'EInsufficientBalance' });
+    }
+    const header = { networkId, sender, nonce: account.nonce, expiryEpoch: calendar.epoch + 1, maxFee: options.maxFee };
+    const signed = await transaction.sign(addSalt(header, fees?.defaultMaxFee), signer);
+    try {
+      return { digest: signed.digest, ...(await deliver(network, signed, signal)) };
+    } catch (error) {
+      // A trusted gateway says that another process used the nonce. So the transaction is in no block, and can be signed again.
+      const isOvertaken = error instanceof WalrusError && error.reason === 'EWrongNonce' && !error.mayHavePaid;
+      if (!isOvertaken || attempt >= gateway.maxAttempts) throw error;
+    }
+  }
+}
+
+/** Retries repeat the same bytes, which the ledger applies once. */
+async function deliver(
+  { gateway, options }: LedgerConnection,
+  { bytes: body, digest }: { bytes: Bytes; digest: Uint8Array },
+  signal: AbortSignal | undefined,
+): Promise<ReturnType<typeof readOutcome>> {
+  // A refusal settles nothing after an unanswered attempt, which may have reached the ledger, or may still do so.
+  let isInDoubt = false;
+  try {
+    return await gateway.retries(signal).run(async () => {
+      try {
+        const answer = await gateway.send('v1/ledger/transactions', { method: 'POST', headers: BINARY, body, signal });
+        const effects = await answer.bytes(MAX_EFFECTS_BYTES);
+        return parsing('VerificationFailed', "The gateway's response", () => readOutcome(effects, digest));
+      } catch (error) {
+        isInDoubt ||= !isRefusal(error);
+        throw error;
+      }
+    });
+  } catch (error) {
+    if (!(error instanceof WalrusError)) throw error;
+    const failure = isInDoubt ? describeDoubt(formatDigest(digest), error) : error;
+    // An untrusted gateway may deny a transaction that it has ordered.
+    failure.mayHavePaid = isInDoubt || (error.reason === 'EWrongNonce' ? !options.trustGateway : options.trustedGenesis !== undefined);
+    throw failure;
+  }
+}
+
+/** A transaction's digest in base58, in which each leading zero byte is a digit of its own. */
+export function formatDigest(digest: Uint8Array): string {
+  let text = '';
+  for (let rest = BigInt(`0x${digest.toHex()}`); rest > 0n; rest /= 58n) text = BASE58.charAt(Number(rest % 58n)) + text;
+  return '1'.repeat([...digest, 1].findIndex((byte) => byte !== 0)) + text;
+}
+
+/** Whether an answer says that this attempt had no effect. The effects of an expired transaction are forgotten. */
+function isRefusal(error: unknown): boolean {
+  if (!(error instanceof WalrusError) || error.reason === 'EExpiredTransaction') return false;
+  const status = error.status ?? 0;
+  return error.reason === 'LEDGER_JOURNAL_FULL' || (status >= 400 && status < 500 && status !== 408);
+}
+
+function describeDoubt(digest: string, cause: WalrusError): WalrusError {
+  const advice = `It may have taken effect, or may still do so. The dashboard then shows it at /ledger/transactions/${digest}.`;
+  const message = `The outcome of transaction ${digest} is unknown. ${cause.message.replace(/\.$/, '')}. ${advice}`;
+  return new WalrusError(cause.code, message, { cause, reason: 'OUTCOME_UNKNOWN' });
+}
+
+function readOutcome(effects: Uint8Array, digest: Uint8Array): { height: number; reason: string | undefined } {
+  const reader = new BcsReader(effects);
+  demand(reader.hash() === digest.toHex(), 'it is about another transaction');
+  return { height: reader.u53(), reason: reader.option(() => reader.string()) };
+}
