@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
@@ -52,16 +51,13 @@ internal sealed class KeyCommand(CommandConsole console)
         new Option<string>(name) { Description = description, HelpName = helpName }
             .Accept(static text => !text.StartsWith("--", StringComparison.Ordinal), helpName == "NAME" ? "a name" : "a value");
 
-    /// <summary>
-    /// Parses a duration, or a date that starts with the year. Other date formats are rejected, because their day and month are ambiguous.
-    /// </summary>
+    /// <summary>Parses a duration or a date.</summary>
     private static DateTimeOffset? ParseEnd(string text, DateTimeOffset now)
     {
         // Other tools read "3M" as three months.
         if (!text.EndsWith('M') && Quantity.TryParseDuration(text, out TimeSpan duration))
             return duration < DateTimeOffset.MaxValue - now ? now + duration : DateTimeOffset.MaxValue;
-        bool isTime = DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time);
-        return isTime && text is [_, _, _, _, '-', ..] ? time.ToUniversalTime() : null;
+        return TimeText.Parse(text);
     }
 
     private static Report Describe(S3KeyBody[] keys, DateTimeOffset now)

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
@@ -27,7 +26,7 @@ internal sealed class RestoreCommand(CommandConsole console)
     {
         Description = "Ignore the records from this time on, and restore what was locked then. UTC unless it has an offset.",
         HelpName = "TIME",
-    }.Accept(static text => ParseTime(text) is not null, "a time such as 2030-01-31T12:00:00Z");
+    }.Accept(static text => TimeText.Parse(text) is not null, "a time such as 2030-01-31T12:00:00Z");
 
     private readonly Option<string> _discard = Flag.Create(
         "--discard-snapshot", "Discard the snapshot, and all objects that are only in it. Without --locked, it must have expired.");
@@ -52,9 +51,6 @@ internal sealed class RestoreCommand(CommandConsole console)
             : parsed.Has(_discard) ? DiscardAsync(s3, cancellationToken)
             : RestoreAsync(s3, parsed.Has(_skip), cancellationToken));
     }
-
-    private static DateTimeOffset? ParseTime(string? text) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? time : null;
 
     private static void WriteText(S3LockedRestoreBody result, TextWriter output)
     {
@@ -91,7 +87,7 @@ internal sealed class RestoreCommand(CommandConsole console)
         byte[]? oldKey = parsed.GetValue(_oldKey) is { } path ? AccountKey.ReadSeed(path, _oldKey.Name) : null;
         S3LockedRestoreBody result = await WatchAsync(
             s3.RestoreLockedAsync(
-                new S3LockedRestoreOrder(oldKey, ParseTime(parsed.GetValue(_before)), parsed.Has(_discard)), cancellationToken),
+                new S3LockedRestoreOrder(oldKey, TimeText.Parse(parsed.GetValue(_before)), parsed.Has(_discard)), cancellationToken),
             () => s3.GetRestoreProgressAsync(ofLocked: true, cancellationToken),
             static versions => versions > 0 ? $"Locked {versions:N0} versions again" : "Reading the ledger and the records");
         if (result.FirstForgery is { } first)

@@ -22,7 +22,7 @@ internal sealed class Lifetime
     private readonly Option<string> _time = new Option<string>(
         "--earliest-expiry-time")
     { Description = "Store at least until this time: 2027-01-31T12:00:00Z.", HelpName = "TIME" }
-        .Accept(static text => TryTime(text, out _), "a time such as 2027-01-31T12:00:00Z");
+        .Accept(static text => TimeText.Parse(text) is not null, "a time such as 2027-01-31T12:00:00Z");
 
     private readonly Option<string> _end = NumberOption.Create("--end-epoch", "E", "Store until this epoch begins.", 1, uint.MaxValue);
 
@@ -43,7 +43,7 @@ internal sealed class Lifetime
     /// <exception cref="CommandFailedException">The lifetime exceeds the network's maximum, or ends in the past.</exception>
     public uint EpochsFrom(ParseResult parsed, NetworkDetails network)
     {
-        if (parsed.GetValue(_time) is { } time && TryTime(time, out DateTimeOffset earliest))
+        if (parsed.GetValue(_time) is { } time && TimeText.Parse(time) is { } earliest)
             return Require(EpochsUntil(earliest, network), _time, time, network);
         if (parsed.GetValue(_end) is { } end)
             return Require(parsed.Number(_end, 0) - network.Info.Epoch.Value, _end, end, network);
@@ -74,7 +74,4 @@ internal sealed class Lifetime
 
     private static bool TryCount(string text, out uint count) =>
         uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count) && count > 0;
-
-    private static bool TryTime(string text, out DateTimeOffset time) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time);
 }

@@ -3,6 +3,7 @@ using Walrus.Client.S3;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Documents;
 
@@ -14,6 +15,12 @@ internal static class AclDocument
     private const int MaxGrants = 100;
 
     private static readonly XNamespace Xsi = "http://www.w3.org/2001/XMLSchema-instance";
+
+    // MinIO adds a Type to each grantee, which a client sends back when it copies an ACL.
+    private static readonly XmlShape Shape = One(
+        "AccessControlPolicy",
+        One("AccessControlList", Many("Grant", One("Grantee", "ID", "URI", "EmailAddress", "DisplayName", "Type"), "Permission")),
+        One("Owner", "ID", "DisplayName"));
 
     private static readonly Dictionary<Grantee, string> Groups = new()
     {
@@ -55,8 +62,7 @@ internal static class AclDocument
             ({ } grants, []) => grants,
             (null, []) =>
                 throw new S3Exception(400, "MissingSecurityHeader", "Send an ACL in x-amz-acl, in grant headers, or as the body."),
-            (null, byte[] body) =>
-                RequireFew([.. Parse(body, "AccessControlPolicy").Child("AccessControlList").Children("Grant").Select(ReadGrant)]),
+            (null, byte[] body) => RequireFew([.. Parse(body, Shape).Child("AccessControlList").Children("Grant").Select(ReadGrant)]),
             _ => throw new S3Exception(400, "UnexpectedContent", "The request has an ACL in its headers, so it cannot have a body."),
         };
 

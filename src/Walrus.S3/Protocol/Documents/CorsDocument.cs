@@ -2,6 +2,7 @@ using System.Xml.Linq;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Documents;
 
@@ -12,8 +13,11 @@ internal static class CorsDocument
 
     private static readonly string[] Methods = ["GET", "HEAD", "PUT", "POST", "DELETE"];
 
+    private static readonly XmlShape Shape = One("CORSConfiguration", Many(
+        "CORSRule", "ID", Many("AllowedOrigin"), Many("AllowedMethod"), Many("AllowedHeader"), Many("ExposeHeader"), "MaxAgeSeconds"));
+
     public static CorsRule[] Read(byte[] document) =>
-        Parse(document, "CORSConfiguration").Children("CORSRule").Select(ReadRule).ToArray() is { Length: > 0 and <= MaxRules } rules
+        Parse(document, Shape).Children("CORSRule").Select(ReadRule).ToArray() is { Length: > 0 and <= MaxRules } rules
             ? rules
             : throw S3Exception.MalformedXml($"A CORS configuration has 1 to {MaxRules} rules.");
 
@@ -28,7 +32,6 @@ internal static class CorsDocument
 
     private static CorsRule ReadRule(XElement xml)
     {
-        xml.RequireOnly("ID", "AllowedOrigin", "AllowedMethod", "AllowedHeader", "ExposeHeader", "MaxAgeSeconds");
         int? maxAge = (int?)S3Request.ParseNumber("MaxAgeSeconds", xml.Text("MaxAgeSeconds"), 0, int.MaxValue);
         CorsRule rule = new(xml.Text("ID"), All("AllowedOrigin"), All("AllowedMethod"), All("AllowedHeader"), All("ExposeHeader"), maxAge);
         if (rule is { Origins: [] } or { Methods: [] })

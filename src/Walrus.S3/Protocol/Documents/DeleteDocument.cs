@@ -3,15 +3,18 @@ using System.Xml.Linq;
 using Walrus.S3.Catalog;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Documents;
 
 /// <summary>Parses the keys and versions in the XML body of a bulk delete.</summary>
 internal static class DeleteDocument
 {
+    private static readonly XmlShape Shape = One("Delete", Many("Object", "Key", "VersionId", "ETag", "Size", "LastModifiedTime"), "Quiet");
+
     public static Deletions Read(byte[] document)
     {
-        XElement root = Parse(document, "Delete");
+        XElement root = Parse(document, Shape);
         XElement[] entries = [.. root.Children("Object")];
         if (entries.Length is 0 or > S3Request.MaxPageSize || !entries.All(static entry => IsKey(entry.Text("Key"))))
             throw S3Exception.MalformedXml($"A request deletes 1 to {S3Request.MaxPageSize} objects, each with a Key of valid Unicode.");

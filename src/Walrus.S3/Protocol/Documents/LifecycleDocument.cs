@@ -1,23 +1,29 @@
-using System.Globalization;
 using System.Xml.Linq;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Documents;
 
-/// <summary>
-/// Reads and writes lifecycle rules as XML. Unknown elements are rejected, because a misread filter would delete too much.
-/// </summary>
+/// <summary>Reads and writes lifecycle rules as XML.</summary>
 internal static class LifecycleDocument
 {
     private const int MaxRules = 1000, MaxIdLength = 255;
 
-    private static readonly string[] Conditions = ["Prefix", "Tag", "ObjectSizeGreaterThan", "ObjectSizeLessThan"];
+    private static readonly XmlShape[] Conditions = ["Prefix", TagDocument.Tags, "ObjectSizeGreaterThan", "ObjectSizeLessThan"];
+
+    private static readonly XmlShape Shape = One("LifecycleConfiguration", Many(
+        "Rule", "ID", "Status", "Prefix",
+        One("Filter", [.. Conditions, One("And", Conditions)]),
+        One("Expiration", "Days", "Date", "ExpiredObjectDeleteMarker"),
+        One("NoncurrentVersionExpiration", "NoncurrentDays", "NewerNoncurrentVersions"),
+        One("AbortIncompleteMultipartUpload", "DaysAfterInitiation"),
+        Unsupported("Transition"), Unsupported("NoncurrentVersionTransition")));
 
     public static LifecycleRule[] Read(byte[] document)
     {
-        LifecycleRule[] rules = [.. Parse(document, "LifecycleConfiguration").Children("Rule").Select(ReadRule)];
+        LifecycleRule[] rules = [.. Parse(document, Shape).Children("Rule").Select(ReadRule)];
         if (rules.Length is 0 or > MaxRules)
             throw S3Exception.MalformedXml($"A lifecycle configuration has 1 to {MaxRules} rules.");
         return rules.CountBy(static rule => rule.Id).FirstOrDefault(static id => id.Value > 1).Key is { } repeated
@@ -42,19 +48,18 @@ internal static class LifecycleDocument
     {
         if ((xml.Child("Transition") ?? xml.Child("NoncurrentVersionTransition")) is not null)
             throw S3Exception.NotImplemented("transitions between storage classes");
-        xml.RequireOnly("ID", "Status", "Prefix", "Filter", "Expiration", "NoncurrentVersionExpiration", "AbortIncompleteMultipartUpload");
         string id = xml.Text("ID") is { Length: > 0 } given ? given : $"unnamed-rule-{index + 1}";
         if (id.Length > MaxIdLength)
             throw S3Exception.InvalidArgument($"The ID of a rule may have {MaxIdLength} characters at most.");
         if (xml.Text("Status") is not ("Enabled" or "Disabled"))
             throw S3Exception.MalformedXml($"The Status of the rule '{id}' must be Enabled or Disabled.");
 
-        XElement? expiration = xml.Child("Expiration").RequireOnly("Days", "Date", "ExpiredObjectDeleteMarker");
-        XElement? noncurrent = xml.Child("NoncurrentVersionExpiration").RequireOnly("NoncurrentDays", "NewerNoncurrentVersions");
+        XElement? expiration = xml.Child("Expiration");
+        XElement? noncurrent = xml.Child("NoncurrentVersionExpiration");
         return Validate(new LifecycleRule(id, xml.Text("Status") == "Enabled", ReadFilter(xml))
         {
             Days = Positive(expiration, "Days"),
-            Date = expiration.Text("Date") is { } date ? ParseMidnight(date) : null,
+            Date = ReadMidnight(expiration),
             RemovesDeleteMarkers = expiration.Flag("ExpiredObjectDeleteMarker"),
             NoncurrentDays = Positive(noncurrent, "NoncurrentDays"),
             NewerNoncurrentVersions = Positive(noncurrent, "NewerNoncurrentVersions"),
@@ -79,12 +84,11 @@ internal static class LifecycleDocument
 
     private static LifecycleFilter ReadFilter(XElement rule)
     {
-        if (rule.Child("Filter").RequireOnly([.. Conditions, "And"]) is not { } filter)
+        if (rule.Child("Filter") is not { } filter)
             return new LifecycleFilter(rule.Text("Prefix"), [], null, null, IsBarePrefix: true);
 
         // MinIO's clients send the conditions that they do not use as empty elements.
-        XElement[] all =
-            [.. filter.Elements().Concat(filter.Child("And").RequireOnly(Conditions)?.Elements() ?? []).Concat(rule.Children("Prefix"))];
+        XElement[] all = [.. filter.Elements().Concat(filter.Child("And")?.Elements() ?? []).Concat(rule.Children("Prefix"))];
         XElement used = new("Filter", all.Where(static condition => condition.Value.Length > 0));
         IEnumerable<KeyValuePair<string, int>> counts = used.Elements().CountBy(static condition => condition.Name.LocalName);
         if (counts.Any(static kind => kind is { Key: not "Tag", Value: > 1 }))
@@ -99,13 +103,12 @@ internal static class LifecycleDocument
 
     private static int? Positive(XElement? parent, string name) => (int?)S3Request.ParseNumber(name, parent.Text(name), 1, int.MaxValue);
 
-    private static DateTimeOffset ParseMidnight(string text)
+    private static DateTimeOffset? ReadMidnight(XElement? expiration) => expiration.Time("Date") switch
     {
-        bool isDate = DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset date);
-        return isDate && date.UtcDateTime.TimeOfDay == TimeSpan.Zero
-            ? date
-            : throw S3Exception.InvalidValue("Date", text, "midnight UTC, such as 2030-01-31T00:00:00Z");
-    }
+        { TimeOfDay.Ticks: not 0 } =>
+            throw S3Exception.InvalidValue("Date", expiration.Text("Date"), "midnight UTC, such as 2030-01-31T00:00:00Z"),
+        var date => date,
+    };
 
     private static XElement? Describe(LifecycleFilter filter)
     {

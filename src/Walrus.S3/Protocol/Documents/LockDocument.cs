@@ -1,9 +1,10 @@
-using System.Globalization;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
+using Walrus.Client.Text;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Documents;
 
@@ -17,9 +18,14 @@ internal static class LockDocument
     private const string HoldHeader = "x-amz-object-lock-legal-hold";
     private const int MaxYears = 100;
 
+    private static readonly XmlShape DefaultShape =
+        One("ObjectLockConfiguration", "ObjectLockEnabled", One("Rule", One("DefaultRetention", "Mode", "Days", "Years")));
+
+    private static readonly XmlShape RetentionShape = One("Retention", "Mode", "RetainUntilDate"), HoldShape = One("LegalHold", "Status");
+
     public static DefaultRetention? ReadDefault(byte[] document)
     {
-        XElement root = Parse(document, "ObjectLockConfiguration");
+        XElement root = Parse(document, DefaultShape);
         if (root.Text("ObjectLockEnabled") != "Enabled")
             throw S3Exception.MalformedXml("ObjectLockEnabled must be Enabled. A lock cannot be turned off.");
         if (root.Child("Rule") is not { } rule)
@@ -43,11 +49,12 @@ internal static class LockDocument
     /// <summary>Parses a retention document. Returns null for an empty document, which removes the retention.</summary>
     public static Retention? ReadRetention(byte[] document, DateTimeOffset now)
     {
-        XElement root = Parse(document, "Retention");
+        XElement root = Parse(document, RetentionShape);
         return (root.Text("Mode"), root.Text("RetainUntilDate")) switch
         {
             (null or "", null or "") => null,
-            (var mode, { } date) when ParseMode(mode) is { } known => new Retention(known, ParseFutureDate("RetainUntilDate", date, now)),
+            (var mode, { } date) when ParseMode(mode) is { } known =>
+                new Retention(known, RequireFuture("RetainUntilDate", date, root.Time("RetainUntilDate"), now)),
             _ => throw S3Exception.MalformedXml("A Retention needs the Mode GOVERNANCE or COMPLIANCE, and a RetainUntilDate."),
         };
     }
@@ -56,7 +63,7 @@ internal static class LockDocument
         Element("Retention", Field("Mode", NameOf(retention.Mode)), Field("RetainUntilDate", retention.Until));
 
     public static bool ReadHold(byte[] document) =>
-        ParseHold(Parse(document, "LegalHold").Text("Status")) ?? throw S3Exception.MalformedXml("The Status must be ON or OFF.");
+        ParseHold(Parse(document, HoldShape).Text("Status")) ?? throw S3Exception.MalformedXml("The Status must be ON or OFF.");
 
     public static XElement Describe(bool hold) => Element("LegalHold", Field("Status", hold ? "ON" : "OFF"));
 
@@ -68,7 +75,7 @@ internal static class LockDocument
             (null, _) or (_, null) => throw S3Exception.InvalidArgument($"{ModeHeader} and {DateHeader} must be sent together."),
             var (mode, date) => new Retention(
                 ParseMode(mode) ?? throw S3Exception.InvalidValue(ModeHeader, mode, "GOVERNANCE or COMPLIANCE"),
-                ParseFutureDate(DateHeader, date, now)),
+                RequireFuture(DateHeader, date, TimeText.Parse(date), now)),
         };
         string? hold = request.Header(HoldHeader);
         return (retention, hold is null or "" ? null : ParseHold(hold) ?? throw S3Exception.InvalidValue(HoldHeader, hold, "ON or OFF"));
@@ -102,10 +109,10 @@ internal static class LockDocument
     private static string NameOf(LockMode mode) => $"{mode}".ToUpperInvariant();
 
     /// <summary>
-    /// Parses a date at millisecond precision, as in responses, so that sending a date back does not shorten the retention.
+    /// Returns a future date at millisecond precision, as in responses, so that sending a date back does not shorten the retention.
     /// </summary>
-    private static DateTimeOffset ParseFutureDate(string name, string text, DateTimeOffset now) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset date) && date > now
+    private static DateTimeOffset RequireFuture(string name, string text, DateTimeOffset? parsed, DateTimeOffset now) =>
+        parsed is { } date && date > now
             ? DateTimeOffset.FromUnixTimeMilliseconds(date.ToUnixTimeMilliseconds())
             : throw S3Exception.InvalidValue(name, text, "a date in the future, such as 2030-01-31T00:00:00Z");
 }

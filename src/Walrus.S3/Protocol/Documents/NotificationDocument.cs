@@ -3,6 +3,7 @@ using System.Xml.Linq;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Documents;
 
@@ -18,14 +19,19 @@ internal static class NotificationDocument
         ("LambdaFunctionConfiguration", "notifications to a function"), ("EventBridgeConfiguration", "notifications to EventBridge"),
     ];
 
+    private static readonly XmlShape Shape = One(Root, [
+        Many(Queue, "Id", "Queue", Many("Event"), One("Filter", One("S3Key", Many("FilterRule", "Name", "Value")))),
+        .. OtherDestinations.Select(static other => Unsupported(other.Element)),
+    ]);
+
     /// <summary>Returns null for a configuration without rules, which turns notifications off.</summary>
     public static NotificationRule[]? Read(byte[] document)
     {
-        XElement xml = Parse(document, Root);
+        XElement xml = Parse(document, Shape);
         if (Array.Find(OtherDestinations, other => xml.Child(other.Element) is not null).Name is { } destination)
             throw S3Exception.NotImplemented($"{destination}; use a {Queue} with a webhook such as {NotificationRule.ArnOf("NAME")}");
 
-        XElement[] queues = [.. xml.RequireOnly(Queue).Children(Queue)];
+        XElement[] queues = [.. xml.Children(Queue)];
         if (queues.Length > MaxRules)
             throw S3Exception.InvalidArgument($"A notification configuration has at most {MaxRules} rules.");
 
@@ -68,7 +74,6 @@ internal static class NotificationDocument
 
     private static NotificationRule ReadRule(XElement xml)
     {
-        xml.RequireOnly("Id", "Queue", "Event", "Filter");
         string id = xml.Text("Id") ?? "";
         if (id.Length > MaxIdLength)
             throw S3Exception.InvalidArgument($"The Id of a rule has at most {MaxIdLength} characters.");
@@ -87,7 +92,7 @@ internal static class NotificationDocument
     private static EventFilter ReadFilter(XElement? xml, string[] types)
     {
         Dictionary<string, string> filter = [];
-        foreach (XElement rule in xml.RequireOnly("S3Key").Child("S3Key").RequireOnly("FilterRule").Children("FilterRule"))
+        foreach (XElement rule in xml.Child("S3Key").Children("FilterRule"))
         {
             string? name = rule.Text("Name")?.Trim().ToLowerInvariant();
             if (name is not ("prefix" or "suffix"))

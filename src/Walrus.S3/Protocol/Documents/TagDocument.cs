@@ -2,6 +2,7 @@ using System.Xml.Linq;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Documents;
 
@@ -13,7 +14,11 @@ internal static class TagDocument
 
     private const int MaxKeyLength = 128, MaxValueLength = 256;
 
-    public static Tag[]? Read(byte[] document, int limit) => Parse(document, "Tagging") switch
+    public static readonly XmlShape Tags = Many("Tag", "Key", "Value");
+
+    private static readonly XmlShape Shape = One("Tagging", One("TagSet", Tags));
+
+    public static Tag[]? Read(byte[] document, int limit) => Parse(document, Shape) switch
     {
         { HasElements: false } => null,
         XElement root => ReadSet(root.Child("TagSet") ?? throw S3Exception.MalformedXml("The document has no TagSet."), limit),

@@ -1,6 +1,8 @@
 using System.Xml.Linq;
 using Walrus.S3.Model;
+using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Documents;
 
@@ -9,11 +11,20 @@ internal static class WebsiteDocument
 {
     private const int MaxRules = 50;
 
+    private static readonly XmlShape Shape = One(
+        "WebsiteConfiguration",
+        One("IndexDocument", "Suffix"),
+        One("ErrorDocument", "Key"),
+        One("RedirectAllRequestsTo", "HostName", "Protocol"),
+        One("RoutingRules", Many(
+            "RoutingRule",
+            One("Condition", "KeyPrefixEquals", "HttpErrorCodeReturnedEquals"),
+            One("Redirect", "HostName", "Protocol", "HttpRedirectCode", "ReplaceKeyPrefixWith", "ReplaceKeyWith"))));
+
     public static WebsiteSettings Read(byte[] document)
     {
-        XElement root = Parse(document, "WebsiteConfiguration")
-            .RequireOnly("IndexDocument", "ErrorDocument", "RedirectAllRequestsTo", "RoutingRules")!;
-        if (root.Child("RedirectAllRequestsTo").RequireOnly("HostName", "Protocol") is { } all)
+        XElement root = Parse(document, Shape);
+        if (root.Child("RedirectAllRequestsTo") is { } all)
         {
             return root.Elements().Count() == 1 && ReadRedirect(all, condition: null) is { Host: not null } redirect
                 ? new WebsiteSettings { RedirectAll = redirect }
@@ -51,10 +62,7 @@ internal static class WebsiteDocument
 
     private static RoutingRule ReadRule(XElement xml)
     {
-        XElement? condition = xml.RequireOnly("Condition", "Redirect").Child("Condition")
-            .RequireOnly("KeyPrefixEquals", "HttpErrorCodeReturnedEquals");
-        XElement? redirect = xml.Child("Redirect")
-            .RequireOnly("HostName", "Protocol", "HttpRedirectCode", "ReplaceKeyPrefixWith", "ReplaceKeyWith");
+        XElement? condition = xml.Child("Condition"), redirect = xml.Child("Redirect");
         return redirect is { HasElements: true } && condition is null or { HasElements: true }
             ? ReadRedirect(redirect, condition)
             : throw S3Exception.InvalidRequest("A RoutingRule needs a Redirect, and neither that nor its Condition may be empty.");

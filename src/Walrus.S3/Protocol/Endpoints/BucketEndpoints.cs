@@ -11,6 +11,7 @@ using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
@@ -133,7 +134,10 @@ internal sealed class BucketEndpoints(
 
     private static Tag[]? ReadTags(S3Request request)
     {
-        XElement? settings = request.Document.Length > 0 ? Parse(request.Document, "CreateBucketConfiguration") : null;
+        XmlShape shape = One(
+            "CreateBucketConfiguration",
+            "LocationConstraint", One("Tags", TagDocument.Tags), Unsupported("Location"), Unsupported("Bucket"));
+        XElement? settings = request.Document.Length > 0 ? Parse(request.Document, shape) : null;
         if (settings?.Elements().FirstOrDefault(static child => child is { HasElements: true, Name.LocalName: not "Tags" }) is { } other)
             throw S3Exception.NotImplemented($"the bucket setting {other.Name.LocalName}");
         return TagDocument.ReadSet(settings.Child("Tags"), TagDocument.MaxOnBucket);

@@ -12,6 +12,7 @@ using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
@@ -42,6 +43,14 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
 
     private static readonly string[] TransitionMinimums = ["all_storage_classes_128K", "varies_by_storage_class"];
 
+    // MinIO's clients spell MfaDelete in both ways.
+    private static readonly XmlShape VersioningShape =
+        One("VersioningConfiguration", "Status", "MfaDelete", "MFADelete", "ExcludeFolders", Unsupported("ExcludedPrefixes"));
+
+    private static readonly XmlShape EncryptionShape = One("ServerSideEncryptionConfiguration", One(
+        "Rule", One("ApplyServerSideEncryptionByDefault", "SSEAlgorithm", "KMSMasterKeyID"), "BucketKeyEnabled",
+        One("BlockedEncryptionTypes", Many("EncryptionType"))));
+
     private readonly Dictionary<string, BucketSetting> _settings = new()
     {
         ["location"] = new(S3Action.GetBucketLocation, request => request.AnswerAsync(
@@ -63,7 +72,8 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
             Remove = static settings => settings,
         },
         ["accelerate"] = new(S3Action.GetAccelerateConfiguration, static request => request.AnswerAsync("AccelerateConfiguration")),
-        ["logging"] = AlwaysEmpty("BucketLoggingStatus", "logging", S3Action.GetBucketLogging, S3Action.PutBucketLogging),
+        ["logging"] = AlwaysEmpty(
+            One("BucketLoggingStatus", Unsupported("LoggingEnabled")), "logging", S3Action.GetBucketLogging, S3Action.PutBucketLogging),
         ["notification"] = new(S3Action.GetBucketNotification, static request => request.AnswerAsync(
             NotificationDocument.Describe(request.Bucket.Settings.Notifications))),
         ["policyStatus"] = new(S3Action.GetBucketPolicyStatus, static request => request.AnswerAsync(
@@ -209,8 +219,8 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         S3Exception.OfBucket(404, code, request.BucketName, $"The bucket has no {name} configuration.");
 
     /// <summary>Creates the setting of an unsupported feature. Provisioning tools still read it and write an empty value.</summary>
-    private static BucketSetting AlwaysEmpty(string root, string feature, S3Action get, S3Action put) =>
-        new(get, request => request.AnswerAsync(root))
+    private static BucketSetting AlwaysEmpty(XmlShape root, string feature, S3Action get, S3Action put) =>
+        new(get, request => request.AnswerAsync(root.Name))
         {
             Put = put,
             Read = request => Parse(request.Document, root).HasElements
@@ -276,7 +286,8 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
 
     private static Func<Bucket, BucketSettings> ReadOwnership(S3Request request)
     {
-        string? name = Parse(request.Document, "OwnershipControls").Child("Rule").Text("ObjectOwnership");
+        XmlShape shape = One("OwnershipControls", One("Rule", "ObjectOwnership"));
+        string? name = Parse(request.Document, shape).Child("Rule").Text("ObjectOwnership");
         return bucket => WithOwnership(bucket, name);
     }
 
@@ -287,7 +298,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
     private static PublicAccessBlock ReadPublicAccess(byte[] document)
     {
         string[] names = ["BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets"];
-        XElement? xml = Parse(document, "PublicAccessBlockConfiguration").RequireOnly(names);
+        XElement xml = Parse(document, One("PublicAccessBlockConfiguration", [.. names]));
         bool[] flags = Array.ConvertAll(names, name => xml.Flag(name) ?? false);
         return new PublicAccessBlock(flags[0], flags[1], flags[2], flags[3]);
     }
@@ -299,8 +310,8 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
 
     private static Func<Bucket, BucketSettings> ReadVersioning(S3Request request, S3Settings server)
     {
-        XElement xml = Parse(request.Document, "VersioningConfiguration");
-        if (xml.Text("MfaDelete") == "Enabled")
+        XElement xml = Parse(request.Document, VersioningShape);
+        if (xml.Text("MfaDelete") == "Enabled" || xml.Text("MFADelete") == "Enabled")
             throw S3Exception.NotImplemented("MFA delete; use an object lock");
         if (xml.Text("ExcludeFolders") == "true" || xml.Elements().Any(static element => element.Name.LocalName == "ExcludedPrefixes"))
         {
@@ -355,7 +366,7 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
 
     private static bool ReadEncryption(byte[] document)
     {
-        XElement? rule = Parse(document, "ServerSideEncryptionConfiguration").Child("Rule");
+        XElement? rule = Parse(document, EncryptionShape).Child("Rule");
         if (rule.Child("BlockedEncryptionTypes").Children("EncryptionType").Any(static type => type.Value != "NONE"))
             throw S3Exception.NotImplemented("BlockedEncryptionTypes; deny them in a policy");
         return rule.Child("ApplyServerSideEncryptionByDefault").Text("SSEAlgorithm") switch

@@ -2,6 +2,7 @@ using System.Xml.Linq;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
 using static Walrus.S3.Protocol.Requests.S3Xml;
+using static Walrus.S3.Protocol.Requests.XmlShape;
 
 namespace Walrus.S3.Protocol.Endpoints;
 
@@ -10,13 +11,17 @@ internal sealed class PartList
 {
     private const long MinPartBytes = 5 << 20;
 
+    // Some clients send the entries of ListParts back, which have a size and a time.
+    private static readonly XmlShape Shape = One("CompleteMultipartUpload", Many(
+        "Part", ["PartNumber", "ETag", "Size", "LastModified", .. ChecksumAlgorithm.All.Select(static known => One(known.Element))]));
+
     private readonly List<Entry> _entries = [];
 
     private sealed record Entry(int Number, string ETag, (ChecksumAlgorithm Algorithm, string? Value)[] Checksums);
 
     public PartList(byte[] document)
     {
-        foreach (Entry entry in Parse(document, "CompleteMultipartUpload").Children("Part").Select(ReadEntry))
+        foreach (Entry entry in Parse(document, Shape).Children("Part").Select(ReadEntry))
         {
             if (_entries is [.., Entry last] && entry.Number <= last.Number)
             {

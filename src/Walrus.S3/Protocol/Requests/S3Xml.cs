@@ -93,18 +93,22 @@ internal static class S3Xml
         new XElement("RequestId", http.TraceIdentifier),
         new XElement("HostId", http.TraceIdentifier)));
 
-    public static XElement Parse(byte[] document, string root)
+    /// <summary>Parses a document, and rejects it unless it has this shape.</summary>
+    public static XElement Parse(byte[] document, XmlShape root)
     {
         try
         {
             RequireSmallTree(document);
             using var reader = XmlReader.Create(new MemoryStream(document), Reading);
             var element = XElement.Load(reader);
-            return element.Name.LocalName == root ? element : throw new XmlException($"Its root is {element.Name.LocalName}.");
+            if (element.Name.LocalName != root.Name)
+                throw new XmlException($"Its root is {element.Name.LocalName}.");
+            root.Require(element);
+            return element;
         }
         catch (XmlException exception)
         {
-            throw S3Exception.MalformedXml($"The body is not a valid {root} document. {exception.Message}");
+            throw S3Exception.MalformedXml($"The body is not a valid {root.Name} document. {exception.Message}");
         }
     }
 
@@ -122,11 +126,8 @@ internal static class S3Xml
     public static bool? Flag(this XElement? parent, string name) => parent.Text(name) is not { } text ? null
         : bool.TryParse(text, out bool flag) ? flag : throw S3Exception.MalformedXml($"{name} must be true or false.");
 
-    /// <summary>Rejects child elements that do not have one of these names.</summary>
-    public static XElement? RequireOnly(this XElement? parent, params string[] names) =>
-        parent?.Elements().FirstOrDefault(child => !names.Contains(child.Name.LocalName)) is { } unknown
-            ? throw S3Exception.MalformedXml($"{parent.Name.LocalName} has the unknown element {unknown.Name.LocalName}.")
-            : parent;
+    public static DateTimeOffset? Time(this XElement? parent, string name) => parent.Text(name) is not { } text ? null
+        : TimeText.Parse(text) ?? throw S3Exception.MalformedXml($"Invalid {name} '{text}': expected a time such as 2030-01-31T00:00:00Z.");
 
     /// <summary>
     /// Rejects large trees. Building a deep tree takes quadratic time, and a wide tree needs much more memory than its XML.

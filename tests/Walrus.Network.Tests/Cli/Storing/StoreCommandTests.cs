@@ -168,6 +168,7 @@ public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
             .AssertFails(1, "Invalid value '99' for --epochs: the network stores blobs for 1 to 53 epochs.", "Nothing was spent");
         (await network.RunAsync("store", file, "--earliest-expiry-time", "2001-01-01", "--wallet", wallet))
             .AssertFails(1, "Invalid value '2001-01-01' for --earliest-expiry-time");
+        CliRun.Of("store", file, "--earliest-expiry-time", "01.12.2099").AssertFails(2, "a time such as 2027-01-31T12:00:00Z");
         (await network.RunAsync("store", file, "--end-epoch", $"{now}", "--wallet", wallet)).AssertFails(1, "for --end-epoch");
         CliRun.Of("store", file, "--epochs", "1", "--end-epoch", "5")
             .AssertFails(2, "Use only one of --epochs, --earliest-expiry-time and --end-epoch.");

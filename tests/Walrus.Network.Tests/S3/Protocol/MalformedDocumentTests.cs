@@ -10,6 +10,7 @@ public sealed class MalformedDocumentTests(Networks networks)
 {
     private const string On = "<Status>Enabled</Status>", Expires = "<Expiration><Days>1</Days></Expiration>";
     private const string AnyOrigin = "<AllowedOrigin>*</AllowedOrigin>", Get = "<AllowedMethod>GET</AllowedMethod>";
+    private const string Locks = "<ObjectLockEnabled>Enabled</ObjectLockEnabled>";
 
     [Theory]
     [InlineData("cors", "<AllowedOrigin>", 1, "MalformedXML", "CORSConfiguration")]
@@ -23,6 +24,13 @@ public sealed class MalformedDocumentTests(Networks networks)
     [InlineData("lifecycle", On + "<Expiration><Days>0</Days></Expiration>", 1, "InvalidArgument", "Days")]
     [InlineData("lifecycle", On + "<Expiration><Date>2030-01-01T12:00:00Z</Date></Expiration>", 1, "InvalidArgument", "midnight")]
     [InlineData("lifecycle", On + Expires + "<Filter><Suffix>.log</Suffix></Filter>", 1, "MalformedXML", "Suffix")]
+    [InlineData("lifecycle", On + Expires + "<Filter>logs/</Filter>", 1, "MalformedXML", "Filter contains text")]
+    [InlineData("lifecycle", On + Expires + "<Filter><![CDATA[logs/]]></Filter>", 1, "MalformedXML", "Filter contains text")]
+    [InlineData("lifecycle", On + Expires + "<Filter><And>logs/</And></Filter>", 1, "MalformedXML", "And contains text")]
+    [InlineData("lifecycle", On + Expires + "<Filter Prefix='logs/'/>", 1, "MalformedXML", "unknown attribute Prefix")]
+    [InlineData("lifecycle", On + Expires + "<Filter/><Filter><Prefix>a</Prefix></Filter>", 1, "MalformedXML", "more than one Filter")]
+    [InlineData("lifecycle", On + Expires + "<Prefix><logs/></Prefix>", 1, "MalformedXML", "Prefix has the unknown element logs")]
+    [InlineData("lifecycle", On + "<Expiration><Date>01.12.2099</Date></Expiration>", 1, "MalformedXML", "Invalid Date '01.12.2099'")]
     [InlineData("lifecycle", On + Expires + "<ID>same</ID>", 2, "InvalidArgument", "'same'")]
     [InlineData("lifecycle", On + Expires, 1001, "MalformedXML", "1 to 1000 rules")]
     [InlineData("lifecycle", On + Expires, 4000, "MaxMessageLengthExceeded", "262144 bytes")]
@@ -34,6 +42,68 @@ public sealed class MalformedDocumentTests(Networks networks)
 
         AssertRefused(await bucket.SendAsync($"PUT ?{setting}", $"<{root}>{rules}</{root}>".ToUtf8()), code, words);
         Assert.Equal(404, (await bucket.SendAsync($"GET ?{setting}")).Status);
+    }
+
+    [Theory]
+    [InlineData("POST ?delete", "Delete", "<Object><Key>a</Key><VersionID>1</VersionID></Object>", "unknown element VersionID")]
+    [InlineData("POST ?delete", "Delete", "<Object><Key>a</Key><Key>b</Key></Object>", "more than one Key")]
+    [InlineData("PUT ?tagging", "Tagging", "<TagSet>team=a</TagSet>", "TagSet contains text")]
+    [InlineData("PUT ?acl", "AccessControlPolicy", "<Grant/>", "unknown element Grant")]
+    [InlineData("PUT ?cors", "CORSConfiguration", $"<CORSRule>{AnyOrigin}{Get}</CORSRule><Rule/>", "unknown element Rule")]
+    [InlineData("PUT ?versioning", "VersioningConfiguration", $"{On}<Status>Suspended</Status>", "more than one Status")]
+    [InlineData("PUT ?object-lock", "ObjectLockConfiguration", $"{Locks}<DefaultRetention/>", "unknown element DefaultRetention")]
+    [InlineData("PUT ?publicAccessBlock", "PublicAccessBlockConfiguration", "true", "PublicAccessBlockConfiguration contains text")]
+    [InlineData("PUT ?notification", "NotificationConfiguration", "inbox", "NotificationConfiguration contains text")]
+    [InlineData("PUT ?logging", "BucketLoggingStatus", "Enabled", "BucketLoggingStatus contains text")]
+    [InlineData("PUT ?encryption", "ServerSideEncryptionConfiguration", "<Rule/><Rule/>", "more than one Rule")]
+    [InlineData("PUT ?ownershipControls", "OwnershipControls", "<Rule/><Rule/>", "more than one Rule")]
+    [InlineData("PUT ?website", "WebsiteConfiguration", "<IndexDocument><Suffix>a</Suffix><Key/></IndexDocument>", "unknown element Key")]
+    [InlineData("PUT a?retention", "Retention", "COMPLIANCE", "Retention contains text")]
+    [InlineData("PUT a?retention", "Retention", "<Mode>COMPLIANCE</Mode><RetainUntilDate>01.12.2099</RetainUntilDate>", "'01.12.2099'")]
+    [InlineData("PUT a?legal-hold", "LegalHold", "<Status>OFF</Status><Status>ON</Status>", "more than one Status")]
+    public async Task A_document_is_rejected_if_a_part_of_it_would_be_ignored(string line, string root, string content, string words)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+
+        AssertRefused(await bucket.SendAsync(line, $"<{root}>{content}</{root}>".ToUtf8()), "MalformedXML", words);
+    }
+
+    [Fact]
+    public async Task An_upload_is_not_completed_without_a_part_whose_element_is_misspelled()
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        string upload = $"a?uploadId={(await bucket.SendAsync("POST a?uploads")).All("UploadId")[0]}";
+        string etag = (await bucket.SendAsync($"PUT {upload}&partNumber=1", [1])).Is("200").Headers["ETag"];
+        string first = $"<Part><PartNumber>1</PartNumber><ETag>{etag}</ETag><Size>1</Size><LastModified/><ChecksumCRC32/></Part>";
+
+        AssertRefused(await CompleteAsync($"{first}<part><PartNumber>2</PartNumber></part>"), "MalformedXML", "unknown element part");
+        (await CompleteAsync(first)).Is("200");
+
+        Task<Reply> CompleteAsync(string parts) =>
+            bucket.SendAsync($"POST {upload}", $"<CompleteMultipartUpload>{parts}</CompleteMultipartUpload>".ToUtf8());
+    }
+
+    [Theory]
+    [InlineData("2099-12-01")]
+    [InlineData("2099-12-01T00:00:00Z")]
+    [InlineData("2099-12-01T00:00:00.000000000Z")]
+    [InlineData("2099-12-01T01:00:00+01:00")]
+    [InlineData("Tue, 01 Dec 2099 00:00:00 GMT")]
+    public async Task A_rule_may_have_indentation_comments_empty_conditions_and_any_unambiguous_date(string date)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        string document = $"""
+            <LifecycleConfiguration xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
+              <Rule> <!-- old logs -->
+                <Filter> <And><Prefix/></And> <Prefix>logs/</Prefix> <Tag><Key/><Value/></Tag> </Filter>
+                {On} <Expiration><Date>{date}</Date></Expiration>
+              </Rule>
+            </LifecycleConfiguration>
+            """;
+
+        (await bucket.SendAsync("PUT ?lifecycle", document.ToUtf8())).Is("200");
+        Reply saved = await bucket.SendAsync("GET ?lifecycle");
+        Assert.Equal(["logs/", "2099-12-01T00:00:00.000Z"], [.. saved.All("Prefix"), .. saved.All("Date")]);
     }
 
     [Fact]
