@@ -126,6 +126,20 @@ test('a secret key is refused before anything is stored', async (t) => {
   }
 });
 
+test('keystores, keys within text and files of variables are refused too', async (t) => {
+  const secrets = {
+    'sui.keystore': JSON.stringify([WalrusAccount.generate().export().trim()], undefined, 2),
+    'deploy.js': `const key = 'suiprivkey1${'q'.repeat(59)}';`,
+    'cluster.env': '# Keep this file private.\nWalrus__ClusterSecret=0123456789\n',
+  };
+  for (const [name, text] of Object.entries(secrets)) {
+    const files = await readFolder(await temporaryFolder(t, { [name]: text }));
+    await assert.rejects(new MemoryGateway().addCollection(files), new RegExp(`"${name}" holds a secret key`));
+  }
+  const texture = await readFolder(await temporaryFolder(t, { 'sky.env': '\0\na=' }));
+  assert.equal((await new MemoryGateway().addCollection(texture)).root.fileCount, 1);
+});
+
 test('a file that changes after it was opened is named', async (t) => {
   const path = join(await temporaryFolder(t, { 'log.txt': 'abcdef' }), 'log.txt');
   const file = await openFile(path);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Walrus.Cli.Configuration;
 using Walrus.Client.Text;
 using Walrus.Ledger.Accounts;
+using Walrus.Sdk;
 
 namespace Walrus.Cli.Network;
 
@@ -33,8 +34,13 @@ internal static class AccountKey
     /// <summary>Reads the seed from the key file that an option specifies.</summary>
     public static byte[] ReadSeed(string path, string option)
     {
-        if (!File.Exists(path) && IsKey(path))
-            throw new CommandFailedException($"{option} takes the name of a key file, not the key.", "Write the key into a file.");
+        if (!File.Exists(path) && SecretContent.MayBeKey(path))
+        {
+            throw new CommandFailedException(
+                "There is no key file with the given name, which is not shown because it may be a key.",
+                $"{option} takes the name of a key file, not the key. Check the path, or write the key into a file.");
+        }
+
         if (!File.Exists(path))
             throw new CommandFailedException($"There is no key file '{path}'.", $"Check the path after {option}.");
 
@@ -49,10 +55,7 @@ internal static class AccountKey
         return parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(Variable) ?? configured;
     }
 
-    /// <summary>Detects a key that was passed instead of a file path, so that no error message echoes it.</summary>
-    private static bool IsKey(string path) => AccountKeyFile.Parse(path) is not null;
-
-    private static Ed25519Account Read(string path) => File.Exists(path) || IsKey(path)
+    private static Ed25519Account Read(string path) => File.Exists(path) || SecretContent.MayBeKey(path)
         ? Ed25519Account.FromSeed(ReadSeed(path, "--wallet"))
         : throw new CommandFailedException(
             $"There is no key file '{path}'.",

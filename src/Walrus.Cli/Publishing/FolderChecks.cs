@@ -18,17 +18,20 @@ internal static class FolderChecks
     /// </exception>
     public static void Run(FolderScan scan, bool allowsSecrets, CommandConsole console)
     {
-        if (scan.LeftOut.Count > 0)
-        {
-            string more = scan.LeftOut.Count > MaxNamed ? $" and {scan.LeftOut.Count - MaxNamed} more" : "";
-            string named = string.Join(", ", scan.LeftOut.Order(StringComparer.Ordinal).Take(MaxNamed));
-            console.Error.WriteLine($"Left out: {named.Visible()}{more}");
-        }
-
+        ReportLeftOut(scan.LeftOut, console);
         if (scan.Files.Count == 0)
             throw new CommandFailedException($"There are no files to publish in '{scan.Root}'.", "Check the folder, and its ignore rules.");
         if (!allowsSecrets)
             SecretFiles.RequireNone([.. scan.Files.Where(SecretContent.IsSecret).Select(static file => file.Path)]);
+    }
+
+    public static void ReportLeftOut(List<string> paths, CommandConsole console)
+    {
+        if (paths.Count == 0)
+            return;
+        string more = paths.Count > MaxNamed ? $" and {paths.Count - MaxNamed} more" : "";
+        string named = string.Join(", ", paths.Order(StringComparer.Ordinal).Take(MaxNamed));
+        console.Error.WriteLine($"Left out: {named.Visible()}{more}");
     }
 }
 

@@ -1,6 +1,8 @@
 using System.IO.Enumeration;
 using System.Text.Json;
 using Walrus.Cli.Output;
+using Walrus.Cli.Publishing;
+using Walrus.Cli.Storing;
 using Walrus.Client.Quilts;
 using Walrus.Client.Text;
 using Walrus.Core.Quilts;
@@ -24,9 +26,9 @@ internal sealed record QuiltEntry(string Path, string Identifier, QuiltTags Give
     /// <summary>
     /// Creates entries for files and folders. A file is identified by its name, and a file in a folder by its relative path.
     /// </summary>
-    public static IEnumerable<QuiltEntry> FromPaths(IEnumerable<string> paths, CommandConsole console) =>
+    public static IEnumerable<QuiltEntry> FromPaths(IEnumerable<string> paths, bool allowsSecrets, CommandConsole console) =>
         paths.SelectMany(path => Directory.Exists(path)
-            ? FolderFiles.List(path, console).Select(file => new QuiltEntry(file, NameBelow(path, file), QuiltTags.Empty))
+            ? FolderFiles.List(path, allowsSecrets, console).Select(file => new QuiltEntry(file, NameBelow(path, file), QuiltTags.Empty))
             : [new QuiltEntry(path, System.IO.Path.GetFileName(path), QuiltTags.Empty)]);
 
     /// <summary>Parses an entry from JSON.</summary>
@@ -64,22 +66,32 @@ internal static class FolderFiles
     private static readonly EnumerationOptions Everything =
         new() { RecurseSubdirectories = true, AttributesToSkip = 0, IgnoreInaccessible = false };
 
-    /// <summary>Lists the files. Links to folders are skipped with a warning, because they could form a cycle.</summary>
-    public static IEnumerable<string> List(string folder, CommandConsole console)
+    /// <summary>
+    /// Lists the files, except those that usually hold secrets. Links to folders are skipped with a warning, because they could form a
+    /// cycle.
+    /// </summary>
+    public static IEnumerable<string> List(string folder, bool allowsSecrets, CommandConsole console)
     {
-        FileSystemEnumerable<(string Path, bool IsFolder)> entries = new(
-            folder, static (ref entry) => (entry.ToSpecifiedFullPath(), entry.IsDirectory), Everything)
+        FileSystemEnumerable<(string Path, bool IsFolder, bool IsPrivate)> entries = new(
+            folder, (ref entry) => (entry.ToSpecifiedFullPath(), entry.IsDirectory, IsPrivate(ref entry)), Everything)
         {
-            ShouldRecursePredicate = static (ref entry) => !IsLink(ref entry),
-            ShouldIncludePredicate = static (ref entry) => !entry.IsDirectory || IsLink(ref entry),
+            ShouldRecursePredicate = (ref entry) => !IsLink(ref entry) && !IsPrivate(ref entry),
+            ShouldIncludePredicate = (ref entry) => !entry.IsDirectory || IsLink(ref entry) || IsPrivate(ref entry),
         };
-        foreach ((string path, bool isFolder) in entries)
+        List<string> leftOut = [];
+        foreach ((string path, bool isFolder, bool isPrivate) in entries)
         {
-            if (isFolder)
+            if (isPrivate)
+                leftOut.Add(path);
+            else if (isFolder)
                 console.Error.WriteLine($"Warning: '{path.Visible()}' is left out, because it is a link to a folder.");
             else
                 yield return path;
         }
+
+        FolderChecks.ReportLeftOut(leftOut, console);
+
+        bool IsPrivate(ref FileSystemEntry entry) => !allowsSecrets && SecretFiles.IsPrivate(entry.FileName.ToString());
     }
 
     private static bool IsLink(ref FileSystemEntry entry) => entry.Attributes.HasFlag(FileAttributes.ReparsePoint);

@@ -41,7 +41,7 @@ internal static class StoreQuiltCommand
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             QuiltEntry[] files = [.. parsed.GetValue(paths) is { Length: > 0 } given
-                ? QuiltEntry.FromPaths(given, console)
+                ? QuiltEntry.FromPaths(given, options.AllowsSecrets(parsed), console)
                 : (parsed.GetValue(blobs) ?? []).Select(QuiltEntry.FromJson)];
             if (files.Length == 0)
                 throw new CommandFailedException("There are no files in these folders.", "Nothing was stored.");

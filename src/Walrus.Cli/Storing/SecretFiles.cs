@@ -1,5 +1,4 @@
 using Walrus.Cli.Output;
-using Walrus.Client.Text;
 using Walrus.Sdk;
 
 namespace Walrus.Cli.Storing;
@@ -10,15 +9,21 @@ internal static class SecretFiles
     public const string Override = "--allow-secrets";
 
     private const int MaxNamed = 3;
+    private const string Advice = $"Nothing was stored. Leave these files out, or publish them with {Override}.";
 
-    /// <summary>Opens files, rejects any that contain keys, and warns about files that commonly contain secrets.</summary>
-    /// <exception cref="CommandFailedException">A file contains a key or is missing.</exception>
+    private static readonly IgnoreRules Private = new(SecretContent.PrivateNames);
+
+    /// <summary>Whether a file or folder with this name usually holds secrets.</summary>
+    public static bool IsPrivate(string name) => Private.Ignores(name, isFolder: false);
+
+    /// <summary>Opens files, and rejects any that contain keys or usually hold secrets.</summary>
+    /// <exception cref="CommandFailedException">A file may be secret, or is missing.</exception>
     public static InputFiles OpenChecked(string[] paths, CommandConsole console)
     {
         InputFiles files = Open(paths, console);
         try
         {
-            Check(files, console);
+            Check(files);
             return files;
         }
         catch
@@ -38,7 +43,7 @@ internal static class SecretFiles
         {
             // A running server locks some files in its folder. If the folder contains keys, report that instead of the lock error.
             using InputFiles keys = new([.. paths.Where(static path => Path.GetExtension(path) == ".key")], console);
-            Check(keys, console);
+            Check(keys);
             throw;
         }
     }
@@ -47,30 +52,20 @@ internal static class SecretFiles
     /// <exception cref="CommandFailedException">The list of secret files is not empty.</exception>
     public static void RequireNone(string[] secret)
     {
-        if (secret.Length == 0)
-            return;
-        string named = string.Join(", ", secret.Take(MaxNamed).Select(static path => $"'{path}'"));
-        string more = secret.Length > MaxNamed ? $" and {secret.Length - MaxNamed} more" : "";
-        throw new CommandFailedException(
-            $"Anyone can read what is stored, and there are secret keys in {named}{more}.",
-            $"Nothing was stored. Leave these files out, or publish them with {Override}.");
+        if (secret.Length > 0)
+            throw new CommandFailedException($"Anyone can read what is stored, and there are secret keys in {List(secret)}.", Advice);
     }
 
-    private static void Check(InputFiles files, CommandConsole console)
+    private static void Check(InputFiles files)
     {
         RequireNone([.. files.All.Where(static file => SecretContent.IsSecret(file.Path, file.Source)).Select(static file => file.Path)]);
-        foreach (string path in files.All.Select(static file => FindSuspect(file.Path)).OfType<string>().Distinct())
-            console.Error.WriteLine($"Warning: '{path.Visible()}' may hold secrets, and anyone can read what is stored.");
+        if (files.All.Select(static file => file.Path).Where(IsSuspect).ToArray() is [_, ..] suspects)
+            throw new CommandFailedException($"Anyone can read what is stored, and {List(suspects)} may hold secrets.", Advice);
     }
 
-    /// <summary>
-    /// Returns the path of a <c>.env</c> file, or of the <c>.git</c> folder that contains a file. Returns null for other files.
-    /// </summary>
-    private static string? FindSuspect(string path)
-    {
-        string[] names = path.Split(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar);
-        if (Array.IndexOf(names, ".git") is >= 0 and int git)
-            return string.Join(Path.DirectorySeparatorChar, names[..(git + 1)]);
-        return Path.GetExtension(path) == ".env" || names[^1].StartsWith(".env.", StringComparison.Ordinal) ? path : null;
-    }
+    private static bool IsSuspect(string path) =>
+        IsPrivate(Path.GetFileName(path)) || path.Split(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar).Contains(".git");
+
+    private static string List(string[] paths) => string.Join(", ", paths.Take(MaxNamed).Select(static path => $"'{path}'"))
+        + (paths.Length > MaxNamed ? $" and {paths.Length - MaxNamed} more" : "");
 }

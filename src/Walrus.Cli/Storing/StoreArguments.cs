@@ -28,7 +28,7 @@ internal sealed class StoreArguments
         Flag.Create("--share", "Make the blob object public: it has no owner, and any account can extend it.");
     private readonly Option<string> _dryRun = Flag.Create("--dry-run", "Only show the encoded size and the cost.");
     private readonly Option<string> _allowSecrets =
-        Flag.Create(SecretFiles.Override, "Store files that hold secret keys, although anyone can read them.");
+        Flag.Create(SecretFiles.Override, "Store secret keys, .env files and .git folders, although anyone can read them.");
     private readonly Option<string> _token = UploadTokens.Option();
     private readonly Option<string> _encoding = EncodingOption.Create();
     private readonly RelayOptions _relay = new();
@@ -64,7 +64,9 @@ internal sealed class StoreArguments
     /// <summary>Opens the files to store.</summary>
     /// <exception cref="CommandFailedException">A file is missing, or contains a key and secrets are not allowed.</exception>
     public InputFiles Open(ParseResult parsed, string[] paths, CommandConsole console) =>
-        parsed.Has(_allowSecrets) ? new InputFiles(paths, console) : SecretFiles.OpenChecked(paths, console);
+        AllowsSecrets(parsed) ? new InputFiles(paths, console) : SecretFiles.OpenChecked(paths, console);
+
+    public bool AllowsSecrets(ParseResult parsed) => parsed.Has(_allowSecrets);
 
     public bool IsDryRun(ParseResult parsed) => parsed.Has(_dryRun);
 

@@ -11,7 +11,7 @@ internal sealed class FolderException(string message, string advice) : IOExcepti
 /// <summary>Lists the files under a folder. Links are followed, but by default they must not point outside the folder.</summary>
 internal sealed class FolderScan
 {
-    private static readonly string[] Defaults = [".git", ".env", ".env.*", ".DS_Store", "Thumbs.db", IgnoreFile.Name];
+    private static readonly string[] Defaults = [.. SecretContent.PrivateNames, ".DS_Store", "Thumbs.db", IgnoreFile.Name];
 
     // Hidden entries such as .well-known are included, and an unreadable folder is an error.
     private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Walrus.Client.Text;
 using Walrus.Core.Encoding;
-using Walrus.Ledger.Accounts;
 
 namespace Walrus.Sdk;
 
@@ -18,6 +17,15 @@ internal static partial class SecretContent
     private const int KeyLength = 33;
     private const byte AccountFlag = 0, ProtocolFlag = 4;
 
+    /// <summary>The ignore patterns of files and folders that usually hold secrets, whatever their content looks like.</summary>
+    public static readonly string[] PrivateNames = [".git", ".env", ".env.*"];
+
+    /// <summary>
+    /// Whether the name of a missing key file may be the key itself, which no message must repeat. In every format, a key is long and
+    /// has no extension.
+    /// </summary>
+    public static bool MayBeKey(string name) => name.Length >= 32 && !Extension().IsMatch(name);
+
     public static bool IsSecret(CollectionFile file)
     {
         using Stream content = file.Open();
@@ -32,14 +40,31 @@ internal static partial class SecretContent
         if (start.AsSpan().StartsWith("PK"u8))
             return IsBackup(content);
         string text = TextFile.Decode(start).Trim();
-        return IsKey(text) || AccountKeyFile.Parse(text) is not null || PrivatePem().IsMatch(text) || S3Secret().IsMatch(text);
+        return IsKey(text) || SuiKey().IsMatch(text) || PrivatePem().IsMatch(text) || S3Secret().IsMatch(text) || HasVariables(path, text);
     }
+
+    /// <summary>
+    /// Whether a file such as <c>cluster.env</c> sets variables. Binary textures have that extension too. A plain <c>.env</c> is left to
+    /// <see cref="PrivateNames"/>, so that an ignore rule can include it.
+    /// </summary>
+    private static bool HasVariables(string path, string text) =>
+        Path.GetFileName(path) is not ".env" && Path.GetExtension(path) is ".env" && !Has(text, "\0") && Variable().IsMatch(text);
 
     private static bool IsKey(string text)
     {
         Span<byte> key = stackalloc byte[KeyLength];
         return Convert.TryFromBase64String(text, key, out int length) && length == KeyLength && key[0] is AccountFlag or ProtocolFlag;
     }
+
+    /// <summary>Matches the start of a Sui keystore, which is a JSON array of keys, or an exported key anywhere.</summary>
+    [GeneratedRegex("""^\[\s*"A[A-Za-v][A-Za-z0-9+/]{42}"|suiprivkey1[a-z0-9]{59}""")]
+    private static partial Regex SuiKey();
+
+    [GeneratedRegex("^(export )?[A-Za-z0-9_]+=", RegexOptions.Multiline)]
+    private static partial Regex Variable();
+
+    [GeneratedRegex(@"\.[A-Za-z]{1,8}$")]
+    private static partial Regex Extension();
 
     /// <summary>
     /// Matches a PEM private key. The header must be followed by key data, so that text that only mentions a key does not match.

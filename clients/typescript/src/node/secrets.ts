@@ -5,8 +5,10 @@ import { parseKeyFile } from '../encryption/key-file.ts';
 
 const SAMPLE_LENGTH = 16 << 10;
 
-// The base64 form of an account's or a node's flag and 32 bytes, or a key as Sui exports it.
-const KEY_FILE = /^(?:[AB][A-P][A-Za-z0-9+/]{42}|suiprivkey1[a-z0-9]{59})$/;
+// The base64 form of an account's or a node's flag and 32 bytes.
+const KEY_FILE = /^[AB][A-P][A-Za-z0-9+/]{42}$/;
+// The start of a Sui keystore, which is a JSON array of keys, or an exported key anywhere.
+const SUI_KEY = /^\[\s*"A[A-Za-v][A-Za-z0-9+/]{42}"|suiprivkey1[a-z0-9]{59}/;
 const PRIVATE_PEM = /^-----BEGIN [A-Z ]*PRIVATE KEY-----\r?\n(?:[A-Za-z0-9+/]{40}|Proc-Type:)/m;
 const S3_SECRET = /^(?:export |set |\$env:)?AWS_SECRET_ACCESS_KEY ?= ?['"]?[^\s$<'"]{8}/m;
 
@@ -17,7 +19,7 @@ export function refusingKeys(source: ContentSource, path: string): ContentSource
     if (offset > 0) return bytes;
     const start = bytes.subarray(0, SAMPLE_LENGTH);
     const isKey = start.length === source.size && isEncryptionKey(path, start);
-    if (!isKey && !(await isSecret(source, decodeText(start).trim()))) return bytes;
+    if (!isKey && !(await isSecret(source, path, decodeText(start).trim()))) return bytes;
     throw new Error(`Anyone can read what is stored, and ${JSON.stringify(path)} holds a secret key. Ignore it, or set allowSecrets.`);
   };
   return { ...source, read };
@@ -31,8 +33,13 @@ function isEncryptionKey(path: string, content: Uint8Array): boolean {
   return !isShortText && parseKeyFile(content) !== undefined;
 }
 
-async function isSecret(source: ContentSource, start: string): Promise<boolean> {
-  if ([KEY_FILE, PRIVATE_PEM, S3_SECRET].some((secret) => secret.test(start))) return true;
+/** Detects a file such as `cluster.env`, but not a binary texture with that extension. A plain `.env` is left to the ignore rules. */
+function hasVariables(path: string, text: string): boolean {
+  return /[^/]\.env$/.test(path) && !text.includes('\0') && /^(?:export )?\w+=/m.test(text);
+}
+
+async function isSecret(source: ContentSource, path: string, start: string): Promise<boolean> {
+  if ([KEY_FILE, SUI_KEY, PRIVATE_PEM, S3_SECRET].some((secret) => secret.test(start)) || hasVariables(path, start)) return true;
   if (!start.startsWith('PK')) return false;
   // A ZIP archive ends with the names of its entries, and these two are the last of a backup.
   const length = Math.min(SAMPLE_LENGTH, source.size);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using Walrus.Cli.Tests.Support;
 
 namespace Walrus.Cli.Tests.Storing;
@@ -24,9 +25,12 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
             Write("creds.sh", "export AWS_ENDPOINT_URL=http://s3.test\nexport AWS_SECRET_ACCESS_KEY='0123456789'\n"),
             _folder.Write("notes.txt", SavedText.InEveryEncoding($"{Key}\r\n").Last()),
             Write("blobs.key", $"{RandomNumberGenerator.GetHexString(64)}\n"),
+            Write("sui.keystore", $"[\n  \"{Key}\",\n  \"{Key}\"\n]"),
+            Write("deploy.js", $"const key = 'suiprivkey1{new string('q', 59)}';"),
+            Write("cluster.env", "# Keep this file private.\nWalrus__ClusterSecret=0123456789\n"),
         ];
 
-        Assert.Equal(7, secrets.Length);
+        Assert.Equal(10, secrets.Length);
         foreach (string file in secrets)
             CliRun.Of("store", file, "--force").AssertFails(1, $"there are secret keys in '{file}'", "--allow-secrets");
         CliRun.Of("store-quilt", "--paths", _folder.Path).AssertFails(1, "there are secret keys in", "Nothing was stored");
@@ -38,18 +42,48 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
         CliRun.Of("store-quilt", "--paths", _folder.Path).AssertFails(1, "there are secret keys in", "buckets.key");
     }
 
-    [Fact]
-    public async Task Likely_secrets_produce_a_warning_and_keys_are_stored_if_explicitly_allowed()
+    [Theory]
+    [InlineData(".env")]
+    [InlineData(".env.local")]
+    [InlineData(".git/config")]
+    public void A_file_that_publishing_leaves_out_is_rejected_by_name(string name)
     {
         Directory.CreateDirectory(_folder.Of(".git"));
-        foreach (string name in new[] { ".env", ".git/HEAD", ".git/config", "slides.key" })
+        string file = Write(name, "ordinary text");
+
+        CliRun.Of("store", file).AssertFails(1, $"'{file}' may hold secrets", "Nothing was stored", "--allow-secrets");
+        CliRun.Of("store-quilt", "--paths", file).AssertFails(1, $"'{file}' may hold secrets");
+    }
+
+    [Fact]
+    public async Task Likely_secrets_in_a_folder_are_left_out_unless_secrets_are_allowed()
+    {
+        Directory.CreateDirectory(_folder.Of(".git"));
+        foreach (string name in new[] { ".env", ".git/HEAD", "sky.env", "slides.key" })
             Write(name, "ordinary text");
         string wallet = await network.CreateWalletAsync();
+        string[] store = ["store-quilt", "--paths", _folder.Path, "--wallet", wallet, "--json"];
 
-        CliRun warned = await network.RunAsync("store-quilt", "--paths", _folder.Path, "--wallet", wallet);
-        Assert.Equal(0, warned.ExitCode);
-        Assert.Equal([_folder.Of(".env"), _folder.Of(".git")], warned.Error.Split('\'').Where(Path.IsPathRooted).Order());
-        (await network.RunAsync("store", Write("key", Key), "--allow-secrets", "--wallet", wallet)).AssertDone();
+        CliRun run = await network.RunAsync(store);
+        Assert.Equal(["sky.env", "slides.key"], IdentifiersOf(run));
+        Assert.Equal($"Left out: {_folder.Of(".env")}, {_folder.Of(".git")}", run.Error.Trim());
+        Assert.Equal([".env", ".git/HEAD", "sky.env", "slides.key"], IdentifiersOf(await network.RunAsync([.. store, "--allow-secrets"])));
+        (await network.RunAsync("store", Write("key", Key), _folder.Of(".env"), "--allow-secrets", "--wallet", wallet)).AssertDone();
+
+        static IEnumerable<string?> IdentifiersOf(CliRun stored) => JsonElement.Parse(stored.Out).GetProperty("storedQuiltBlobs")
+            .EnumerateArray().Select(static file => file.GetProperty("identifier").GetString()).Order(StringComparer.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("0x0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef")]
+    [InlineData("AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB/QEBAQEBAQEB")]
+    [InlineData("suiprivkey1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqq")]
+    [InlineData("film crazy soon outside stand loop subway crumble thrive popular green nuclear")]
+    public void A_missing_key_file_is_not_named_if_its_name_may_be_a_key(string key)
+    {
+        CliRun run = CliRun.Of("balance", "--wallet", key);
+        Assert.DoesNotContain(key, run.Error, StringComparison.Ordinal);
+        run.AssertFails(1, "There is no key file", "takes the name of a key file");
     }
 
     [Theory]
