@@ -37,10 +37,7 @@ public sealed record WalrusClientOptions
     /// <summary>Receives the progress of uploads and reads.</summary>
     public IProgress<TransferProgress>? Progress { get; set; }
 
-    /// <summary>
-    /// Receives warnings, for example when pointing a site to another collection shortens its lifetime. By default they go to standard
-    /// error.
-    /// </summary>
+    /// <summary>Receives warnings, such as those about published files. By default they go to standard error.</summary>
     public Action<string>? OnWarning { get; set; }
 
     /// <summary>Supplies tokens for a gateway that requires them. It is called for each attempt, because a token works only once.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Walrus.Core.Identifiers;
+using Walrus.Sdk;
 
 namespace Walrus;
 
@@ -43,4 +44,13 @@ public sealed record SiteShortening(Epoch PreviousEndEpoch, DateTimeOffset Previ
 {
     /// <summary>The time from the network's current time until <see cref="PreviousEnd"/>.</summary>
     internal TimeSpan PreviousTimeLeft { get; init; }
+
+    /// <summary>Returns null unless a site with this lifespan is renewed automatically, and funded beyond <paramref name="end"/>.</summary>
+    internal static SiteShortening? Find(Lifespan? site, Epoch end, EpochCalendar calendar)
+    {
+        if (site is not { IsKept: true } || site.End <= end)
+            return null;
+        DateTimeOffset previous = calendar.StartOf(site.End);
+        return new SiteShortening(site.End, previous, end, calendar.StartOf(end)) { PreviousTimeLeft = previous - calendar.Now };
+    }
 }

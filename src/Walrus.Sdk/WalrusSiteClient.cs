@@ -75,54 +75,61 @@ public sealed class WalrusSiteClient
     /// files for another day.
     /// </summary>
     /// <remarks>
-    /// Renewal funds stay with the old collection. If an automatically renewed site now expires earlier, this is reported in the result's
-    /// <see cref="WalrusSite.Shortened"/> and to <see cref="WalrusClientOptions.OnWarning"/>.
+    /// The site does not expire earlier than before. If it is renewed automatically, the new collection must be funded for as long.
+    /// Otherwise the account pays to extend the new collection, if that ends earlier.
     /// </remarks>
-    /// <exception cref="WalrusException">The collection is not complete, or the account does not own the site.</exception>
-    public async Task<WalrusSite> MoveAsync(ObjectId site, BlobId collection, CancellationToken cancellationToken = default)
+    /// <exception cref="WalrusException">
+    /// The collection is not complete, the move would shorten the site's lifetime, or the account does not own the site.
+    /// </exception>
+    public Task<WalrusSite> MoveAsync(ObjectId site, BlobId collection, CancellationToken cancellationToken = default) =>
+        MoveAsync(site, collection, allowShorter: false, cancellationToken);
+
+    /// <summary>
+    /// Points a site to another collection. If <paramref name="allowShorter"/> is true, the site expires with that collection, even if this
+    /// is earlier than before. For an automatically renewed site, the result's <see cref="WalrusSite.Shortened"/> then has both dates.
+    /// </summary>
+    /// <exception cref="WalrusException">The move was rejected.</exception>
+    public async Task<WalrusSite> MoveAsync(
+        ObjectId site, BlobId collection, bool allowShorter, CancellationToken cancellationToken = default)
     {
         Lifespan lifespan = await RequireWholeAsync(collection, cancellationToken).ConfigureAwait(false);
-        return await RepointAsync(site, collection, lifespan.End, cancellationToken).ConfigureAwait(false);
+        return await RepointAsync(site, collection, lifespan.End, allowShorter, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Moves a site to a collection that is known to be complete and to last until <paramref name="end"/>.</summary>
-    internal async Task<WalrusSite> RepointAsync(ObjectId site, BlobId collection, Epoch end, CancellationToken cancellationToken)
+    internal async Task<WalrusSite> RepointAsync(
+        ObjectId site, BlobId collection, Epoch end, bool allowShorter, CancellationToken cancellationToken)
     {
         WalrusSite current = await GetAsync(site, cancellationToken).ConfigureAwait(false);
         if (current.CollectionId == collection)
             return current;
 
-        SiteShortening? shortened = await FindShorteningAsync(current, end, cancellationToken).ConfigureAwait(false);
+        Lifespan? life = await new Lifespans(_parts).FindAsync(current.CollectionId, cancellationToken).ConfigureAwait(false);
         NetworkDetails network = await _parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false);
+        var shortened = SiteShortening.Find(life, end, EpochCalendar.Of(network));
+        if (!allowShorter && shortened is not null)
+            throw Refuse(current, collection, shortened);
+        if (!allowShorter && life is not null && life.End > end)
+            await _parts.Client.Collections.ExtendAsync(collection, life.End, cancellationToken).ConfigureAwait(false);
+
         SitePointer pointer = new(collection, current.CollectionId, network.Time, current.Name);
         await PointAsync(new TransactionBuilder(), site, pointer, cancellationToken).ConfigureAwait(false);
-        WalrusSite moved = ToSite(site, pointer) with { Shortened = shortened };
-        if (shortened is not null)
-            Warn(moved, shortened);
-        return moved;
-    }
-
-    /// <summary>
-    /// Describes how a move would shorten the site's lifetime. Returns null if the site's renewal is not funded beyond
-    /// <paramref name="end"/>.
-    /// </summary>
-    internal async Task<SiteShortening?> FindShorteningAsync(WalrusSite site, Epoch end, CancellationToken cancellationToken)
-    {
-        Epoch? keptEnd = await new Lifespans(_parts).FindKeptEndAsync(site, cancellationToken).ConfigureAwait(false);
-        if (keptEnd is not { } previous || previous <= end)
-            return null;
-
-        var calendar = EpochCalendar.Of(await _parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false));
-        DateTimeOffset previousDate = calendar.StartOf(previous);
-        return new SiteShortening(previous, previousDate, end, calendar.StartOf(end)) { PreviousTimeLeft = previousDate - calendar.Now };
+        return ToSite(site, pointer) with { Shortened = shortened };
     }
 
     /// <summary>Moves a site back to its previous collection. A second rollback undoes the first.</summary>
-    /// <inheritdoc cref="MoveAsync"/>
-    public async Task<WalrusSite> RollBackAsync(ObjectId site, CancellationToken cancellationToken = default)
+    /// <inheritdoc cref="MoveAsync(ObjectId, BlobId, CancellationToken)"/>
+    public Task<WalrusSite> RollBackAsync(ObjectId site, CancellationToken cancellationToken = default) =>
+        RollBackAsync(site, allowShorter: false, cancellationToken);
+
+    /// <summary>
+    /// Moves a site back to its previous collection. If <paramref name="allowShorter"/> is true, the site may then expire earlier.
+    /// </summary>
+    /// <exception cref="WalrusException">The move was rejected.</exception>
+    public async Task<WalrusSite> RollBackAsync(ObjectId site, bool allowShorter, CancellationToken cancellationToken = default)
     {
         WalrusSite current = await GetAsync(site, cancellationToken).ConfigureAwait(false);
-        return await MoveAsync(site, current.RequirePrevious(), cancellationToken).ConfigureAwait(false);
+        return await MoveAsync(site, current.RequirePrevious(), allowShorter, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Permanently deletes a site. Its collections are not deleted.</summary>
@@ -145,14 +152,13 @@ public sealed class WalrusSiteClient
         return site.Resolve(await Account.SubmitAsync(commands, cancellationToken).ConfigureAwait(false));
     }
 
-    private void Warn(WalrusSite site, SiteShortening change)
-    {
-        _parts.Gateway.Warn(
-            $"Site {site.Label} was kept until {change.PreviousEnd:u}, but now expires on {change.End:u}. To keep this version as long, "
-            + $"call Collections.KeepUntilAsync with collection {site.CollectionId} and epoch {change.PreviousEndEpoch}.");
-    }
+    private static WalrusException Refuse(WalrusSite site, BlobId collection, SiteShortening change) => new(
+        WalrusError.Refused,
+        $"Site {site.Label} is kept until {change.PreviousEnd:u}, but collection {collection} expires on {change.End:u}. "
+        + $"First call Collections.KeepUntilAsync with epoch {change.PreviousEndEpoch}, or pass allowShorter.");
 
-    private async Task<Lifespan> RequireWholeAsync(BlobId collection, CancellationToken cancellationToken)
+    /// <summary>Gets the lifespan of a collection that a site is about to show.</summary>
+    internal async Task<Lifespan> RequireWholeAsync(BlobId collection, CancellationToken cancellationToken)
     {
         WalrusCollection open = await _parts.Client.Collections.OpenAsync(collection, cancellationToken).ConfigureAwait(false);
         HoldingsBody holdings = await new Holdings(_parts).GetAsync(open.Blobs, cancellationToken).ConfigureAwait(false);

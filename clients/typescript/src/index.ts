@@ -16,6 +16,6 @@ export { WalrusError, type WalrusErrorCode } from './errors.ts';
 export type { WalrusProposal, WalrusStake } from './ledger/holders.ts';
 export type { Lifetime } from './lifetime.ts';
 export type * from './options.ts';
-export type { MovedSite, SiteShortening } from './sites/shortening.ts';
+export type { MovedSite, MoveOptions, SiteShortening } from './sites/shortening.ts';
 export type { WalrusSite } from './sites/site.ts';
 export type { CreateSiteOptions, WalrusSiteClient } from './sites/site-client.ts';

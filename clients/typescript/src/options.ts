@@ -34,7 +34,7 @@ export interface WalrusClientOptions {
   readonly retryDelay?: number | undefined;
   /** The time to wait for an answer or its next bytes, 100,000 ms by default. An upload gets this time again for each 4 MiB. */
   readonly timeout?: number | undefined;
-  /** Receives warnings, such as that a move has shortened a site's life. The default is `console.warn`. */
+  /** Receives warnings, such as those about published files. The default is `console.warn`. */
   readonly onWarning?: ((message: string) => void) | undefined;
   /** Replaces the global `fetch`. */
   readonly fetch?: ((url: URL, request: RequestInit) => Promise<Response>) | undefined;

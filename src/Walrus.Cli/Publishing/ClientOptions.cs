@@ -79,7 +79,7 @@ internal sealed class ClientOptions(AccountUse use)
     {
         ulong readLimit = parsed.Frost(_payUpTo) ?? 0;
         WalrusClientOptions options = new() { Account = account, MaxFee = parsed.Frost(_maxFee), MaxReadCost = readLimit };
-        // The library's warning suggests calling a method, so suppress it. ShorteningNotice suggests a command instead.
+        // The commands pass a receiver of their own to each call that has warnings.
         options.OnWarning = static _ => { };
         if (Stores)
             options.UploadTokens = UploadTokens.Read(parsed, _token, console).Next;

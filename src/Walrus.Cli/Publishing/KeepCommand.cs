@@ -12,7 +12,7 @@ namespace Walrus.Cli.Publishing;
 internal static class KeepCommand
 {
     public const string DurationForm = "a duration of up to 1000y, such as 90d, 6mo or 5y";
-    public const string Caution = "The funds cannot be taken back, and nobody can delete what is kept. Higher prices shorten its life.";
+    private const string Caution = "The funds cannot be taken back, and nobody can delete what is kept. Higher prices shorten its life.";
 
     public static readonly TimeSpan Longest = TimeSpan.FromDays(366 * 1000);
 

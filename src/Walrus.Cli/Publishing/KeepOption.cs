@@ -6,7 +6,7 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary>The <c>--keep DURATION|same</c> and <c>--max-cost</c> options of the commands that give a site a new version.</summary>
+/// <summary>The options that say how long a site lasts, for the commands that give it a new version.</summary>
 internal sealed class KeepOption
 {
     private const string Same = "same";
@@ -20,6 +20,21 @@ internal sealed class KeepOption
 
     public Option<string> MaxCost { get; } =
         WalOption.Create("--max-cost", "With --keep: fail if the estimated cost to the account is higher than this.");
+
+    public Option<string> AllowShorter { get; } = Flag.Create("--allow-shorter", "Let the site expire earlier than it does now.");
+
+    /// <summary>Whether the user has chosen the site's new end, or accepts an earlier one.</summary>
+    public bool MayShorten(ParseResult parsed) => parsed.Has(AllowShorter) || parsed.GetValue(Option) is not null;
+
+    /// <summary>Describes how a version that lasts until <paramref name="end"/> shortens a kept site, if it does.</summary>
+    /// <exception cref="CommandFailedException">It does, and the user has not asked for that.</exception>
+    public ShorteningNotice? CheckShortening(WalrusSite site, Lifespan? life, Epoch end, EpochCalendar calendar, ParseResult parsed)
+    {
+        if (SiteShortening.Find(life, end, calendar) is not { } change)
+            return null;
+        ShorteningNotice notice = new(site, change);
+        return MayShorten(parsed) ? notice : throw notice.ToRefusal();
+    }
 
     /// <summary>Returns the epoch until which the user wants to keep the new version, or null if the option was not specified.</summary>
     /// <exception cref="CommandFailedException">The user specified <c>same</c>, but the site has no reliable end date.</exception>

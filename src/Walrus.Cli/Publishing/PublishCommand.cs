@@ -66,7 +66,7 @@ internal sealed class PublishCommand(CommandConsole console)
     {
         Command command = new("publish", "Publishes a folder under one id, and prints its URL.")
         {
-            _folder, _site, _keep.Option, _keep.MaxCost, _permanent, _encoding, _previous, _name,
+            _folder, _site, _keep.Option, _keep.MaxCost, _keep.AllowShorter, _permanent, _encoding, _previous, _name,
             _ignore, _followLinks, _allowSecrets, _allowLeftovers, _state, _dryRun, _yes,
         };
         _lifetime.AddTo(command);
@@ -107,23 +107,41 @@ internal sealed class PublishCommand(CommandConsole console)
             + $"The gateway pays about {HumanText.Wal(plan.StoreCost)}{own}, to last until {HumanText.Time(plan.LastsUntil)}.";
     }
 
-    private async Task<IReport> ReportPlanAsync(
-        WalrusClient walrus, Publication plan, WalrusSite? site, CancellationToken cancellationToken)
-    {
-        FieldReport json = new FieldReport()
+    private static Report ReportPlan(Publication plan, ShorteningNotice? shortening) => new(
+        output => output.WriteLine(PriceOf(plan)),
+        new FieldReport()
             .Add("files", plan.FileCount)
             .Add("size", plan.Size)
             .Add("encoding", plan.Encoding.ToName())
             .Add("uploadedBytes", plan.NewBytes)
-            .Add("cost", long.CreateSaturating((UInt128)plan.StoreCost + plan.AccountCost));
-        if (site is not null && await walrus.Sites.FindShorteningAsync(site, plan.End, cancellationToken) is { } change)
-        {
-            ShorteningNotice notice = new(site, change);
-            notice.WarnOfPlan(console);
-            json.AddObject("shortened", notice.ToJson());
-        }
+            .Add("cost", long.CreateSaturating((UInt128)plan.StoreCost + plan.AccountCost))
+            .AddObject("shortened", shortening?.ToJson())
+            .WriteJson);
 
-        return new Report(output => output.WriteLine(PriceOf(plan)), json.WriteJson);
+    /// <summary>Whether the user has said how long a site with this lifespan should last. Epochs say nothing about a kept site.</summary>
+    private bool MayShorten(Lifespan? life, ParseResult parsed) =>
+        _keep.MayShorten(parsed) || (_lifetime.IsGiven(parsed) && life is not { IsKept: true });
+
+    /// <summary>Returns the lifetime. By default, a new version lasts at least as long as a site that is not kept.</summary>
+    private uint EpochsFor(Lifespan? life, NetworkDetails network, ParseResult parsed)
+    {
+        uint epochs = _lifetime.EpochsFrom(parsed, network);
+        return life is { IsKept: false } && !MayShorten(life, parsed)
+            ? (uint)Math.Clamp((long)life.End.Value - network.Info.Epoch.Value, epochs, network.Info.MaxEpochsAhead)
+            : epochs;
+    }
+
+    private async Task<Publication> PlanAsync(
+        WalrusClient walrus, FolderScan scan, PublishOptions options, CancellationToken cancellationToken)
+    {
+        Publication plan;
+        // Collect the warnings, and print them after the progress line has ended.
+        List<string> warnings = [];
+        using (var hashing = ProgressLine.Start(console, "Reading", scan.Size))
+            plan = await walrus.Collections.PlanAsync(scan.Files, options, hashing, warnings.Add, cancellationToken);
+        foreach (string warning in warnings)
+            console.Error.WriteLine($"Warning: {warning.Visible()}");
+        return plan;
     }
 
     private async Task<IReport> PublishAsync(ClientSession session, ParseResult parsed, CancellationToken cancellationToken)
@@ -133,12 +151,13 @@ internal sealed class PublishCommand(CommandConsole console)
         NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
         string? siteName = parsed.GetValue(_site);
         WalrusSite? site = siteName is null ? null : await SiteCommand.FindAsync(session.Walrus, siteName, cancellationToken);
+        Lifespan? life = site is null ? null : await session.Walrus.Collections.Lifespans.FindAsync(site.CollectionId, cancellationToken);
 
         using TransferLine uploading = new(console, "Publishing");
         PublishOptions options = new()
         {
             Name = parsed.GetValue(_name) ?? (site is null ? siteName : site.Name) ?? scan.Name,
-            Epochs = _lifetime.EpochsFrom(parsed, network),
+            Epochs = EpochsFor(life, network, parsed),
             Permanent = parsed.Has(_permanent),
             Encoding = EncodingOption.Find(parsed, _encoding),
             AllowLeftovers = parsed.Has(_allowLeftovers),
@@ -147,16 +166,11 @@ internal sealed class PublishCommand(CommandConsole console)
             StateFile = parsed.GetValue(_state) ?? FindStateFile(scan, network, session.Account),
             Progress = uploading,
         };
-        Publication plan;
-        // Collect the warnings, and print them after the progress line has ended.
-        List<string> warnings = [];
-        using (var hashing = ProgressLine.Start(console, "Reading", scan.Size))
-            plan = await session.Walrus.Collections.PlanAsync(scan.Files, options, hashing, warnings.Add, cancellationToken);
-        foreach (string warning in warnings)
-            console.Error.WriteLine($"Warning: {warning.Visible()}");
+        Publication plan = await PlanAsync(session.Walrus, scan, options, cancellationToken);
+        ShorteningNotice? shortening = site is null ? null : _keep.CheckShortening(site, life, plan.End, EpochCalendar.Of(network), parsed);
         _keep.RequireWithinLimit(plan.AccountCost, parsed);
         if (parsed.Has(_dryRun))
-            return await ReportPlanAsync(session.Walrus, plan, site, cancellationToken);
+            return ReportPlan(plan, shortening);
 
         console.Error.WriteLine(PriceOf(plan));
         if (options.KeepUntil is not null)
@@ -167,24 +181,21 @@ internal sealed class PublishCommand(CommandConsole console)
         PublishedCollection published = await plan.RunAsync(cancellationToken);
         uploading.Finish();
 
+        WalrusSiteClient sites = session.Walrus.Sites;
         if (site is not null)
-            site = await session.Walrus.Sites.RepointAsync(site.Id, published.Id, EndOf(published.Status), cancellationToken);
+            site = await sites.RepointAsync(site.Id, published.Id, EndOf(published.Status), MayShorten(life, parsed), cancellationToken);
         else if (siteName is not null)
-            site = await session.Walrus.Sites.RegisterAsync(published.Id, siteName, cancellationToken);
-        return await ReportAsync(session, published, site, parsed, cancellationToken);
+            site = await sites.RegisterAsync(published.Id, siteName, cancellationToken);
+        return await ReportAsync(session, published, site, cancellationToken);
     }
 
     private async Task<IReport> ReportAsync(
-        ClientSession session, PublishedCollection published, WalrusSite? site, ParseResult parsed, CancellationToken cancellationToken)
+        ClientSession session, PublishedCollection published, WalrusSite? site, CancellationToken cancellationToken)
     {
-        var notice = ShorteningNotice.Of(site);
-        bool mayOffer = ShorteningNotice.MayOffer(console, parsed, _keep, _yes);
-        if (notice is not null && await notice.WarnAsync(console, session.Walrus, mayOffer, cancellationToken) is { } kept)
-            published = published with { Status = kept.Status, Cost = published.Cost + kept.Cost };
-
+        FieldReport? shortened = ShorteningNotice.Report(site, console);
         Uri url = site is null ? published.Url : await session.Walrus.Sites.GetUrlAsync(site.Id, cancellationToken);
         Uri gatewayUrl = new(session.Gateway.Http.BaseAddress!, $"/v1/collections/{published.Id}/");
-        FieldReport json = ToJson(published, url, site, gatewayUrl).AddObject("shortened", notice?.ToJson());
+        FieldReport json = ToJson(published, url, site, gatewayUrl).AddObject("shortened", shortened);
         return new Report(Describe(published, url, site, gatewayUrl).WriteText, json.WriteJson);
     }
 

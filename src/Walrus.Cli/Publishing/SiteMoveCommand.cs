@@ -19,7 +19,7 @@ internal sealed class SiteMoveCommand(CommandConsole console)
         Argument<string> collection = new Argument<string>("COLLECTION") { Description = "The collection's id." }.AcceptBlobId();
         Command command = new("move", "Shows a collection at a site. A new name creates a site.")
         {
-            _site, collection, _keep.Option, _keep.MaxCost, _yes,
+            _site, collection, _keep.Option, _keep.MaxCost, _keep.AllowShorter, _yes,
         };
         return _client.Runs(command, console, async (session, parsed, cancellationToken) =>
         {
@@ -30,7 +30,10 @@ internal sealed class SiteMoveCommand(CommandConsole console)
 
     public Command CreateRollback()
     {
-        Command command = new("rollback", "Moves a site back to its previous collection.") { _site, _keep.Option, _keep.MaxCost, _yes };
+        Command command = new("rollback", "Moves a site back to its previous collection.")
+        {
+            _site, _keep.Option, _keep.MaxCost, _keep.AllowShorter, _yes,
+        };
         return _client.Runs(command, console, async (session, parsed, cancellationToken) =>
         {
             WalrusSite site = await SiteCommand.GetAsync(session.Walrus, parsed.GetValue(_site)!, cancellationToken);
@@ -46,16 +49,23 @@ internal sealed class SiteMoveCommand(CommandConsole console)
         if (await _keep.FindEndAsync(session, site, parsed, cancellationToken) is { } end)
             await KeepAsync(walrus, collection, end, parsed, cancellationToken);
 
-        WalrusSite moved = site is null
-            ? await walrus.Sites.CreateAsync(collection, parsed.GetValue(_site), cancellationToken)
-            : await walrus.Sites.MoveAsync(site.Id, collection, cancellationToken);
-        var notice = ShorteningNotice.Of(moved);
-        if (notice is not null)
-            await notice.WarnAsync(console, walrus, ShorteningNotice.MayOffer(console, parsed, _keep, _yes), cancellationToken);
-
         EpochCalendar calendar = await session.GetCalendarAsync(cancellationToken);
+        WalrusSite moved;
+        if (site is null)
+        {
+            moved = await walrus.Sites.CreateAsync(collection, parsed.GetValue(_site), cancellationToken);
+        }
+        else
+        {
+            Lifespan next = await walrus.Sites.RequireWholeAsync(collection, cancellationToken);
+            Lifespan? life = await walrus.Collections.Lifespans.FindAsync(site.CollectionId, cancellationToken);
+            _keep.CheckShortening(site, life, next.End, calendar, parsed);
+            moved = await walrus.Sites.RepointAsync(site.Id, collection, next.End, _keep.MayShorten(parsed), cancellationToken);
+        }
+
+        FieldReport? shortened = ShorteningNotice.Report(moved, console);
         SiteRow row = await SiteRow.ReadAsync(console, walrus, moved, calendar, cancellationToken);
-        return new Report(row.ToText().WriteText, row.ToJson().AddObject("shortened", notice?.ToJson()).WriteJson);
+        return new Report(row.ToText().WriteText, row.ToJson().AddObject("shortened", shortened).WriteJson);
     }
 
     private async Task KeepAsync(WalrusClient walrus, BlobId collection, Epoch end, ParseResult parsed, CancellationToken cancellationToken)

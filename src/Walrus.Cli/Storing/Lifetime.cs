@@ -39,6 +39,8 @@ internal sealed class Lifetime
         });
     }
 
+    public bool IsGiven(ParseResult parsed) => (parsed.GetValue(_epochs) ?? parsed.GetValue(_time) ?? parsed.GetValue(_end)) is not null;
+
     /// <summary>Returns the number of epochs to store for, including the current epoch.</summary>
     /// <exception cref="CommandFailedException">The lifetime exceeds the network's maximum, or ends in the past.</exception>
     public uint EpochsFrom(ParseResult parsed, NetworkDetails network)

@@ -1,10 +1,12 @@
-// Funds belong to a collection, not to a site. So a move can shorten a kept site's life (collections 4).
+// Funds belong to a collection, not to a site. So a move must see to it that the site lasts as long as before (collections 4).
 
+import { extendCollectionTo } from '../account/extend.ts';
 import { least } from '../arrays.ts';
 import { getBlobsOf } from '../collections/reader.ts';
 import { WalrusError } from '../errors.ts';
 import { getHoldings, type Holding } from '../ledger/queries.ts';
 import type { Network } from '../network.ts';
+import type { CallOptions } from '../options.ts';
 import type { WalrusSite } from './site.ts';
 
 /** A kept site ends earlier than before its move. To restore its date, keep the new collection until `previousEnd`. */
@@ -17,47 +19,54 @@ export interface SiteShortening {
   readonly end: Date;
 }
 
+export interface MoveOptions extends CallOptions {
+  /** Lets the site expire earlier than it does now. */
+  readonly allowShorter?: boolean | undefined;
+}
+
 export interface MovedSite extends WalrusSite {
   /** Present only if the new collection ends before the date until which the site was kept. */
   readonly shortened?: SiteShortening;
 }
 
-/** Compares a site's collection with the blobs of the next one. */
-export async function findShortening(
+/**
+ * Makes sure that a site lasts as long with its next collection, unless it may be shortened. It extends that collection, but never funds
+ * it, because funds cannot be taken back.
+ */
+export async function preserveEnd(
   network: Network,
   site: WalrusSite,
-  nextBlobs: readonly string[],
-  signal: AbortSignal | undefined,
+  next: { readonly collectionId: string; readonly blobIds: readonly string[] },
+  { allowShorter, signal }: MoveOptions,
 ): Promise<SiteShortening | undefined> {
-  let previousEndEpoch = await findKeptEnd(network, site.collectionId, signal);
-  // After an update that was not funded, the previous version has the date.
-  if (site.previousCollectionId) previousEndEpoch ??= await findKeptEnd(network, site.previousCollectionId, signal);
-  if (previousEndEpoch === undefined) return undefined;
+  const current = await getCurrentHoldings(network, site.collectionId, signal);
+  const previousEndEpoch = endOf(current);
   const { calendar } = await network.getState(signal);
-  const next = await getHoldings(network.gateway, nextBlobs, undefined, signal);
-  const endEpoch = Math.max(endOf(next), calendar.epoch);
+  const endEpoch = Math.max(endOf(await getHoldings(network.gateway, next.blobIds, undefined, signal)), calendar.epoch);
   if (endEpoch >= previousEndEpoch) return undefined;
-  return { previousEndEpoch, previousEnd: calendar.startOf(previousEndEpoch), endEpoch, end: calendar.startOf(endEpoch) };
+  if (!current.every((holding) => holding.kept)) {
+    if (!allowShorter) await extendCollectionTo(network, next.collectionId, previousEndEpoch, signal);
+    return undefined;
+  }
+  const shortening = { previousEndEpoch, previousEnd: calendar.startOf(previousEndEpoch), endEpoch, end: calendar.startOf(endEpoch) };
+  if (!allowShorter) throw new WalrusError('Refused', describeRefusal(site, next.collectionId, shortening));
+  return shortening;
 }
 
-export function describeShortening(site: WalrusSite, { previousEnd, end }: SiteShortening): string {
+function describeRefusal(site: WalrusSite, collectionId: string, { previousEnd, end }: SiteShortening): string {
   const until = previousEnd.toISOString();
-  const dates = `Site ${site.name ?? site.siteId} was kept until ${until}, but now expires on ${end.toISOString()}.`;
-  const call = `collections.keep('${site.collectionId}', { until: new Date('${until}') })`;
-  return `${dates} To keep this version as long, call ${call}. It must have been published with permanent: true.`;
+  const dates = `Site ${site.name ?? site.siteId} is kept until ${until}, but the new collection expires on ${end.toISOString()}.`;
+  const call = `collections.keep('${collectionId}', { until: new Date('${until}') })`;
+  return `${dates} Publish it with permanent: true and call ${call} first, or set allowShorter.`;
 }
 
-/** Undefined unless every blob of the collection is kept. */
-async function findKeptEnd(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<number | undefined> {
-  const [root] = await getHoldings(network.gateway, [collectionId], undefined, signal);
-  if (!root?.kept) return undefined;
+async function getCurrentHoldings(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<Holding[]> {
   const blobIds = await getBlobsOf(network, collectionId, signal).catch((error: unknown) => {
-    // A blocked or damaged version must not stop its site from moving to another, so its root stands for it.
+    // A blocked, damaged or expired version must not stop its site from moving to another, so its root stands for it.
     if (error instanceof WalrusError) return [collectionId];
     throw error;
   });
-  const holdings = await getHoldings(network.gateway, blobIds, undefined, signal);
-  return holdings.every((holding) => holding.kept) ? endOf(holdings) : undefined;
+  return getHoldings(network.gateway, blobIds, undefined, signal);
 }
 
 /** The end of the shortest blob, after the renewals that its funds pay for. */

@@ -8,7 +8,7 @@ import { getBlobObject, getUrl, listOwned } from '../ledger/queries.ts';
 import { Transaction } from '../ledger/transaction.ts';
 import type { Network } from '../network.ts';
 import type { CallOptions } from '../options.ts';
-import { describeShortening, findShortening, type MovedSite } from './shortening.ts';
+import { type MovedSite, type MoveOptions, preserveEnd } from './shortening.ts';
 import { isSiteName, readPointer, type SitePointer, type WalrusSite, writePointer } from './site.ts';
 
 export interface CreateSiteOptions extends CallOptions {
@@ -59,17 +59,17 @@ export class WalrusSiteClient {
 
   /**
    * Points a site at another collection, in one transaction. A move to its own collection changes nothing.
-   * Funds stay with the old collection: if a kept site now ends earlier, the result's `shortened` and `onWarning` say so.
+   * Without `allowShorter`, the site ends no earlier: the account extends the collection, or must have kept it as long as a kept site.
    */
-  async move(siteId: string, collectionId: string, options: CallOptions = {}): Promise<MovedSite> {
-    return this.#move(await this.get(siteId, options), collectionId, options.signal);
+  async move(siteId: string, collectionId: string, options: MoveOptions = {}): Promise<MovedSite> {
+    return this.#move(await this.get(siteId, options), collectionId, options);
   }
 
   /** Moves a site to its previous collection. A second rollback undoes the first. */
-  async rollBack(siteId: string, options: CallOptions = {}): Promise<MovedSite> {
+  async rollBack(siteId: string, options: MoveOptions = {}): Promise<MovedSite> {
     const site = await this.get(siteId, options);
     if (site.previousCollectionId === undefined) throw new WalrusError('Refused', `Site ${site.siteId} has never moved.`);
-    return this.#move(site, site.previousCollectionId, options.signal);
+    return this.#move(site, site.previousCollectionId, options);
   }
 
   /** Ends a site for good. Its collections stay. */
@@ -79,18 +79,17 @@ export class WalrusSiteClient {
     await this.#network.requireSender().submit(transaction, options.signal);
   }
 
-  async #move(site: WalrusSite, collectionId: string, signal: AbortSignal | undefined): Promise<MovedSite> {
+  async #move(site: WalrusSite, collectionId: string, options: MoveOptions): Promise<MovedSite> {
+    const { signal } = options;
     const sender = this.#network.requireSender();
     const blobIds = await this.#requireCollection(collectionId, signal);
     if (collectionId === site.collectionId) return site;
-    const shortened = await findShortening(this.#network, site, blobIds, signal);
+    const shortened = await preserveEnd(this.#network, site, { collectionId, blobIds }, options);
     const moved = { ...site, collectionId, previousCollectionId: site.collectionId };
     const transaction = new Transaction();
     writePointer(transaction, site.siteId, { ...moved, name: undefined }, (await this.#network.getState(signal)).calendar.now);
     await sender.submit(transaction, signal);
-    if (!shortened) return moved;
-    this.#network.warn(describeShortening(moved, shortened));
-    return { ...moved, shortened };
+    return shortened ? { ...moved, shortened } : moved;
   }
 
   /** Returns its blobs. A site that points at a mistyped or expired id would show nothing. */

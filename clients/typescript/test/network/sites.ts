@@ -49,39 +49,42 @@ export function siteTests(server: TestServer): void {
 }
 
 export function siteLifetimeTests(server: TestServer): void {
-  test('a move or rollback that shortens a kept site says so, locks no funds, and has a remedy', async () => {
-    const warnings: string[] = [];
-    const walrus = await server.owner({ onWarning: (message) => warnings.push(message) });
-    const { siteId, keptUntil, fundedUntilEpoch } = await createKeptSite(walrus, 'a tpyo');
+  test('a move or rollback shortens a kept site only on request, and locks no funds', async () => {
+    const walrus = await server.owner();
+    const { siteId, collectionId, keptUntil, fundedUntilEpoch } = await createKeptSite(walrus, 'a tpyo');
     const next = await walrus.collections.publish({ 'index.html': 'a typo' }, { permanent: true });
     const balance = await walrus.account.getBalance();
 
+    const dates = new RegExp(`demo .* ${keptUntil.toISOString()}.* ${next.expiresOn.toISOString()}.* collections.keep.* allowShorter`);
+    await failure(walrus.sites.move(siteId, next.collectionId), 'Refused', dates);
+    assert.equal((await walrus.sites.get(siteId)).collectionId, collectionId);
+
     const expected = { previousEndEpoch: fundedUntilEpoch, previousEnd: keptUntil, endEpoch: next.endEpoch, end: next.expiresOn };
-    assert.deepEqual((await walrus.sites.move(siteId, next.collectionId)).shortened, expected);
-    assert.match(warnings.join(), new RegExp(`demo .* ${keptUntil.toISOString()}.* ${next.expiresOn.toISOString()}.* collections.keep`));
+    assert.deepEqual((await walrus.sites.move(siteId, next.collectionId, { allowShorter: true })).shortened, expected);
     assert.equal((await walrus.sites.rollBack(siteId)).shortened, undefined);
-    assert.deepEqual((await walrus.sites.rollBack(siteId)).shortened, expected);
+    await failure(walrus.sites.rollBack(siteId), 'Refused', dates);
+    assert.deepEqual((await walrus.sites.rollBack(siteId, { allowShorter: true })).shortened, expected);
     assert.equal(await walrus.account.getBalance(), balance);
 
     await walrus.collections.keep(next.collectionId, { until: expected.previousEnd });
     await walrus.sites.rollBack(siteId);
-    await walrus.sites.rollBack(siteId);
-    assert.equal(warnings.length, 2);
     const kept = await server.getJson<{ objects: unknown[] }>(`v1/collections?keptBy=${walrus.account.address}`);
     assert.equal(kept.objects.length, 2);
   });
 
-  test('a second update without funds reports the kept date again', async () => {
-    const walrus = await server.owner({ onWarning: () => undefined });
-    const site = await createKeptSite(walrus, 'funded');
-    for (const text of ['forgotten once', 'forgotten twice']) {
-      const { collectionId } = await walrus.collections.publish({ 'index.html': text });
-      assert.equal((await walrus.sites.move(site.siteId, collectionId)).shortened?.previousEndEpoch, site.fundedUntilEpoch);
-    }
+  test('a site that is not kept passes its end on to the next collection, unless it may be shortened', async () => {
+    const walrus = await server.owner();
+    const publish = (page: string, epochs: number) => walrus.collections.publish({ 'index.html': page }, { epochs });
+    const [first, second, third] = [await publish('long', 40), await publish('extended', 2), await publish('short', 2)];
+    const { siteId } = await walrus.sites.create(first.collectionId);
+
+    await walrus.sites.move(siteId, second.collectionId);
+    assert.equal((await walrus.collections.find(second.collectionId))?.endEpoch, first.endEpoch);
+    await walrus.sites.move(siteId, third.collectionId, { allowShorter: true });
+    assert.equal((await walrus.collections.find(third.collectionId))?.endEpoch, third.endEpoch);
   });
 
-  test('a site moves away from a kept version that cannot be read, and warns on the console', async (t) => {
-    const warn = t.mock.method(console, 'warn', () => undefined);
+  test('a site moves away from a kept version that cannot be read', async () => {
     const blocked = new Set<string>();
     const walrus = await server.owner({
       fetch: async (url, request) => (blocked.has(url.pathname) ? new Response(null, { status: 451 }) : fetch(url, request)),
@@ -91,7 +94,7 @@ export function siteLifetimeTests(server: TestServer): void {
     await assert.rejects(walrus.collections.open(site.collectionId));
 
     const { collectionId } = await walrus.collections.publish({ 'index.html': 'allowed' });
-    assert.equal((await walrus.sites.move(site.siteId, collectionId)).shortened?.previousEndEpoch, site.fundedUntilEpoch);
-    assert.equal(warn.mock.callCount(), 1);
+    const moved = await walrus.sites.move(site.siteId, collectionId, { allowShorter: true });
+    assert.equal(moved.shortened?.previousEndEpoch, site.fundedUntilEpoch);
   });
 }

@@ -10,8 +10,6 @@ namespace Walrus.Cli.Tests.Publishing;
 /// <summary>Tests site lifetimes. An epoch lasts one hour, so 30 days is far longer than the maximum storage period.</summary>
 public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
 {
-    private const string Offer = "Keep this version now?";
-
     private readonly TemporaryFolder _folder = new();
     private LiveNetwork _live = live;
     private string? _wallet;
@@ -21,56 +19,62 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
 
     private string[] Update => [.. Publish, "--site", "demo"];
 
+    private string[] Shorten => [.. Update, "--allow-shorter"];
+
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task An_update_that_shortens_a_kept_site_warns_with_both_dates_and_a_working_remedy()
+    public async Task An_update_that_may_shorten_a_kept_site_reports_both_dates_and_a_working_remedy()
     {
         JsonElement first = await PublishKeptSiteAsync();
         Assert.False((await JsonAsync([.. Update, "--dry-run"])).TryGetProperty("shortened", out _));
         Assert.False((await JsonAsync(Update)).TryGetProperty("shortened", out _));
 
         Edit();
-        JsonElement planned = await JsonAsync([.. Update, "--dry-run"]);
-        CliRun run = await RunAsync([.. Update, "--json"]);
+        JsonElement planned = await JsonAsync([.. Shorten, "--dry-run"]);
+        CliRun run = await RunAsync([.. Shorten, "--json"]);
         JsonElement second = JsonElement.Parse(run.Out);
         JsonElement shortened = second.GetProperty("shortened");
         Assert.Equal(Text(first, "keptUntil"), Text(shortened, "previousEnd"));
         Assert.Equal(Text(second, "expiresOn"), Text(shortened, "end"));
         Assert.Equal(Text(planned, "shortened"), Text(second, "shortened"));
-        string[] warning = ["Warning: site demo", Date(first, "keptUntil"), Date(second, "expiresOn"), Text(shortened, "remedy")];
+        string[] warning = ["Site demo", Date(first, "keptUntil"), Date(second, "expiresOn"), Text(shortened, "remedy")];
         Assert.All(warning, words => Assert.Contains(words, run.Error, StringComparison.Ordinal));
 
         await JsonAsync(Text(shortened, "remedy").Split(' ')[1..]);
         Assert.InRange(KeptEnd(await GetSiteAsync()) - KeptEnd(first), 0, 24);
     }
 
-    [Theory]
-    [InlineData(null, null, false)]
-    [InlineData("", null, true)]
-    [InlineData("y", "--yes", false)]
-    [InlineData("y", "--json", false)]
-    public async Task Funds_are_locked_only_on_explicit_request(string? answer, string? option, bool isOffered)
+    [Fact]
+    public async Task An_update_that_would_shorten_a_kept_site_fails_before_anything_is_stored_or_spent()
     {
-        await PublishKeptSiteAsync();
+        JsonElement first = await PublishKeptSiteAsync();
         string balance = Text(await JsonAsync(["balance"]), "balance");
         Edit();
-        CliRun run = await RunAsync(option is null ? Update : [.. Update, option], answer);
-        Assert.Contains("Warning: site demo", run.Error, StringComparison.Ordinal);
-        Assert.Equal((0, isOffered), (run.ExitCode, run.Error.Contains(Offer, StringComparison.Ordinal)));
+        foreach (string[] command in (string[][])[Update, [.. Update, "--yes"], [.. Update, "--dry-run"]])
+            (await RunAsync(command, answer: "y")).AssertFails(1, "Site demo", Date(first, "keptUntil"), "--keep same", "--allow-shorter");
+
         Assert.Equal(balance, Text(await JsonAsync(["balance"]), "balance"));
-        Assert.Equal("stored", Text(await GetSiteAsync(), "state"));
+        Assert.Single((await JsonAsync(["collection", "list"])).EnumerateArray());
+        Assert.Equal(Text(first, "collectionId"), Text(await GetSiteAsync(), "collectionId"));
     }
 
     [Fact]
-    public async Task Accepting_the_offer_keeps_the_new_version_until_the_old_date()
+    public async Task A_site_that_is_not_kept_passes_its_end_on_unless_the_command_names_a_lifetime()
     {
-        JsonElement first = await PublishKeptSiteAsync();
+        await using LiveNetwork own = new(new() { Nodes = 1, Shards = LiveNetwork.Shards, Epoch = TimeSpan.FromDays(1) });
+        _live = own;
+        string[] update = ["publish", _folder.Of("site"), "--state", _folder.Of("state"), "--site", "demo"];
         Edit();
-        CliRun run = await RunAsync(Update, answer: "y");
-        Assert.Contains(Date(first, "keptUntil"), run.Out, StringComparison.Ordinal);
-        JsonElement site = await GetSiteAsync();
-        Assert.Equal((Text(first, "collectionId"), KeptEnd(first)), (Text(site, "previousCollectionId"), KeptEnd(site)));
+        string shortLived = Text(await JsonAsync(Publish), "collectionId");
+        Edit();
+        string end = Text(await JsonAsync([.. update, "--epochs", "40"]), "endEpoch");
+
+        Edit();
+        Assert.Equal(end, Text(await JsonAsync(update), "endEpoch"));
+        Assert.Equal(end, Text(await JsonAsync(["site", "move", "demo", shortLived]), "endEpoch"));
+        Edit();
+        Assert.Equal(long.Parse(end, provider: null) - 38, (await JsonAsync(Update)).GetProperty("endEpoch").GetInt64());
     }
 
     [Fact]
@@ -82,7 +86,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         Assert.Equal((KeptEnd(first), false), (KeptEnd(second), second.TryGetProperty("shortened", out _)));
 
         Edit();
-        await JsonAsync(Update);
+        await JsonAsync(Shorten);
         Assert.Equal(KeptEnd(first), KeptEnd(await JsonAsync([.. Update, "--keep", "same"])));
 
         Edit();
@@ -91,13 +95,15 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_rollback_warns_about_a_shorter_lifetime_and_accepts_the_keep_same_option()
+    public async Task A_rollback_shortens_a_kept_site_only_on_request_and_accepts_the_keep_same_option()
     {
         Edit();
         await JsonAsync(Update);
         JsonElement kept = await PublishKeptSiteAsync();
         string[] rollback = ["site", "rollback", "demo"];
-        Assert.Equal(Text(kept, "keptUntil"), Text((await JsonAsync(rollback)).GetProperty("shortened"), "previousEnd"));
+        (await RunAsync(rollback)).AssertFails(1, Date(kept, "keptUntil"), "--keep same", "--allow-shorter");
+        JsonElement shortened = (await JsonAsync([.. rollback, "--allow-shorter"])).GetProperty("shortened");
+        Assert.Equal(Text(kept, "keptUntil"), Text(shortened, "previousEnd"));
         (await RunAsync(rollback)).AssertDone();
 
         (await RunAsync([.. rollback, "--keep", "same"], answer: "n")).AssertFails(1, "Cancelled");
@@ -146,7 +152,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     {
         await PublishKeptSiteAsync();
         Edit();
-        JsonElement site = await JsonAsync(Update);
+        JsonElement site = await JsonAsync(Shorten);
         _wallet = await _live.CreateWalletAsync();
         await JsonAsync(["keep", Text(site, "siteId"), "--for", "30d"]);
 
@@ -189,13 +195,13 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_second_update_without_funds_warns_again()
+    public async Task A_site_that_was_shortened_on_request_is_updated_without_the_option_afterwards()
     {
-        JsonElement first = await PublishKeptSiteAsync();
+        await PublishKeptSiteAsync();
         Edit();
-        await JsonAsync(Update);
+        await JsonAsync(Shorten);
         Edit();
-        Assert.Equal(Text(first, "keptUntil"), Text((await JsonAsync(Update)).GetProperty("shortened"), "previousEnd"));
+        Assert.False((await JsonAsync(Update)).TryGetProperty("shortened", out _));
     }
 
     [Fact]
@@ -268,7 +274,7 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task Listing_or_updating_a_site_whose_version_is_unreadable_prints_a_warning()
+    public async Task A_site_whose_version_is_unreadable_is_listed_and_updated_by_the_date_of_its_root()
     {
         string root = $"/v1/blobs/{Text(await PublishKeptSiteAsync(), "collectionId")}";
         string missing = $"/v1/blobs/{default(BlobId)}";
@@ -277,24 +283,28 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
         Assert.Contains("(at most)", list.Out, StringComparison.Ordinal);
 
         Edit();
-        Assert.Contains("Warning: site demo", (await RunRewrittenAsync(root, missing, Update)).Error, StringComparison.Ordinal);
+        (await RunRewrittenAsync(root, missing, Update)).AssertFails(1, "Site demo is kept until");
+        Assert.Equal(0, (await RunRewrittenAsync(root, missing, [.. Update, "--keep", "same"])).ExitCode);
     }
 
     [Fact]
-    public async Task Moving_a_site_with_the_library_reports_a_shortened_lifetime_that_can_be_restored()
+    public async Task The_library_shortens_a_kept_site_only_on_request_and_the_date_can_be_restored()
     {
         JsonElement first = await PublishKeptSiteAsync();
-        List<string> warnings = [];
         using WalrusAccount account = WalrusAccount.FromFile(_wallet!);
-        using WalrusClient walrus = (await _live.GetAsync()).CreateClient(new() { Account = account, OnWarning = warnings.Add });
+        using WalrusClient walrus = (await _live.GetAsync()).CreateClient(new() { Account = account });
         Edit();
         PublishedCollection next = await walrus.Collections.PublishAsync(_folder.Of("site"), new() { Epochs = 2 });
         await walrus.StoreAsync(await walrus.ReadAllBytesAsync(next.Id), new() { Epochs = 40, Permanent = true });
 
-        WalrusSite moved = await walrus.Sites.MoveAsync(ObjectId.Parse(Text(first, "siteId")), next.Id);
+        var site = ObjectId.Parse(Text(first, "siteId"));
+        WalrusException refusal = await Assert.ThrowsAsync<WalrusException>(() => walrus.Sites.MoveAsync(site, next.Id));
+        Assert.Equal(Text(first, "collectionId"), $"{(await walrus.Sites.GetAsync(site)).CollectionId}");
+
+        WalrusSite moved = await walrus.Sites.MoveAsync(site, next.Id, allowShorter: true);
         SiteShortening change = moved.Shortened!;
         Assert.Equal((KeptEnd(first), next.Status.EndEpoch), ((long)change.PreviousEndEpoch.Value, change.EndEpoch));
-        Assert.Matches($"{change.PreviousEnd:u}.*{change.End:u}.*KeepUntilAsync", Assert.Single(warnings));
+        Assert.Matches($"{change.PreviousEnd:u}.*{change.End:u}.*KeepUntilAsync.*allowShorter", refusal.Message);
         Assert.Equal(await walrus.Sites.GetAsync(moved.Id), moved);
 
         await Assert.ThrowsAsync<WalrusException>(() => walrus.Collections.KeepUntilAsync(next.Id, new Epoch(1)));

@@ -26,7 +26,7 @@ public sealed class OldSiteTests
         await AssertServesAsync(CollectionOf(Dataset), Dataset);
         await AssertServesAsync(site, Final);
 
-        await HostedCommand.OutputAsync(["site", "rollback", "demo", .. ClientOptions(network, server.Gateway)]);
+        await HostedCommand.OutputAsync(["site", "rollback", "demo", "--allow-shorter", .. ClientOptions(network, server.Gateway)]);
         await AssertServesAsync(site, Draft);
 
         // Storage cannot be bought this far ahead, so only renewed blobs survive.

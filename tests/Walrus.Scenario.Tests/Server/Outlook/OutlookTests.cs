@@ -137,7 +137,7 @@ public sealed class OutlookTests
 
         CollectionFile[] corrected = [CollectionFile.FromBytes("index.html", [2])];
         PublishedCollection update = await walrus.Collections.PublishAsync(corrected, new() { Epochs = 8 });
-        await walrus.Sites.MoveAsync(site.Id, update.Id);
+        await walrus.Sites.MoveAsync(site.Id, update.Id, allowShorter: true);
         await RefreshAsync(network.Services(0));
 
         CommandRun run = await RunAsync(url);
