@@ -1,7 +1,10 @@
 using System.Diagnostics;
 using Walrus.Client.Buffers;
+using Walrus.Client.Json;
 using Walrus.Client.Ledger;
+using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Core.Quilts;
 using Walrus.Ledger.Proofs;
 using Walrus.Sdk;
@@ -10,7 +13,19 @@ namespace Walrus;
 
 public sealed partial class WalrusClient
 {
-    /// <summary>Opens a blob as a seekable stream. It fetches only a little ahead, and resumes after a broken connection.</summary>
+    // Below this size, trying every encoding is faster than asking the gateway for the right one.
+    private const int SmallBlobBytes = 1 << 20;
+
+    // The number of shards never changes.
+    private RedStuffParameters? _parameters;
+
+    /// <summary>Whether whole reads are checked against their id. A client with a genesis has already verified each sliver.</summary>
+    private bool ChecksIds => _verified is null && !_options.TrustGateway;
+
+    /// <summary>
+    /// Opens a blob as a seekable stream. It fetches only a little ahead, and resumes after a broken connection. A stream is verified only
+    /// with a <see cref="WalrusClientOptions.TrustedGenesis"/>.
+    /// </summary>
     /// <exception cref="WalrusException">The content cannot be read. Reads from the stream can throw this too.</exception>
     public Task<Stream> OpenReadAsync(BlobId blob, CancellationToken cancellationToken = default) =>
         OpenReadAsync(blob, null, $"/v1/blobs/{blob}", cancellationToken);
@@ -35,10 +50,18 @@ public sealed partial class WalrusClient
             : $"Invalid id '{id}': a blob id has 43 characters of URL-safe base64, and the id of a quilt's file has 50.");
     }
 
-    /// <summary>Reads a whole blob into memory.</summary>
-    /// <exception cref="WalrusException">The content cannot be read, or is too large for an array.</exception>
-    public Task<byte[]> ReadAllBytesAsync(BlobId blob, CancellationToken cancellationToken = default) =>
-        ToArrayAsync(OpenReadAsync(blob, cancellationToken), cancellationToken);
+    /// <summary>Reads a whole blob into memory, and checks it against its id.</summary>
+    /// <exception cref="WalrusException">The content cannot be read, is wrong, or is too large for an array.</exception>
+    public async Task<byte[]> ReadAllBytesAsync(BlobId blob, CancellationToken cancellationToken = default)
+    {
+        if (!ChecksIds)
+            return await ToArrayAsync(OpenReadAsync(blob, cancellationToken), cancellationToken).ConfigureAwait(false);
+        byte[] stored = await ToArrayAsync(OpenStoredAsync(blob, mayBuy: true, cancellationToken), cancellationToken).ConfigureAwait(false);
+        await RequireMatchAsync(blob, new MemoryBlobSource(stored), cancellationToken).ConfigureAwait(false);
+        return _options.Encryption is { } key
+            ? await ToArrayAsync(key.DecryptAsync(new MemoryStream(stored), cancellationToken), cancellationToken).ConfigureAwait(false)
+            : stored;
+    }
 
     /// <summary>Reads one file of a quilt into memory.</summary>
     /// <inheritdoc cref="ReadAllBytesAsync(BlobId, CancellationToken)"/>
@@ -47,23 +70,26 @@ public sealed partial class WalrusClient
 
     /// <summary>Reads a blob, or one file of a quilt, into memory, given its id as a string.</summary>
     /// <inheritdoc cref="OpenReadAsync(string, CancellationToken)"/>
-    public Task<byte[]> ReadAllBytesAsync(string id, CancellationToken cancellationToken = default) =>
-        ToArrayAsync(OpenReadAsync(id, cancellationToken), cancellationToken);
+    public Task<byte[]> ReadAllBytesAsync(string id, CancellationToken cancellationToken = default) => BlobId.TryParse(id, out BlobId blob)
+        ? ReadAllBytesAsync(blob, cancellationToken)
+        : ToArrayAsync(OpenReadAsync(id, cancellationToken), cancellationToken);
 
-    /// <summary>Downloads a blob to a file. An existing file is overwritten only after the whole content has arrived.</summary>
-    /// <exception cref="WalrusException">The content cannot be read. No partial file is left.</exception>
+    /// <summary>Downloads a blob to a file, and checks it against its id. An existing file is overwritten only after that.</summary>
+    /// <exception cref="WalrusException">The content cannot be read, or is wrong. No partial file is left.</exception>
     public Task ReadToFileAsync(BlobId blob, string path, CancellationToken cancellationToken = default) =>
-        ToFileAsync(() => OpenReadAsync(blob, cancellationToken), path, cancellationToken);
+        ToFileAsync(path, destination => SaveAsync(blob, destination, cancellationToken));
 
     /// <summary>Downloads one file of a quilt. An existing file is overwritten only after the whole content has arrived.</summary>
     /// <inheritdoc cref="ReadToFileAsync(BlobId, string, CancellationToken)"/>
     public Task ReadToFileAsync(QuiltPatchId file, string path, CancellationToken cancellationToken = default) =>
-        ToFileAsync(() => OpenReadAsync(file, cancellationToken), path, cancellationToken);
+        ToFileAsync(path, destination => CopyAsync(OpenReadAsync(file, cancellationToken), destination, cancellationToken));
 
     /// <summary>Downloads a blob, or one file of a quilt, given its id as a string.</summary>
     /// <inheritdoc cref="OpenReadAsync(string, CancellationToken)"/>
     public Task ReadToFileAsync(string id, string path, CancellationToken cancellationToken = default) =>
-        ToFileAsync(() => OpenReadAsync(id, cancellationToken), path, cancellationToken);
+        BlobId.TryParse(id, out BlobId blob)
+            ? ReadToFileAsync(blob, path, cancellationToken)
+            : ToFileAsync(path, destination => CopyAsync(OpenReadAsync(id, cancellationToken), destination, cancellationToken));
 
     /// <summary>
     /// Gets the name, content type, size and expiry of one stored copy of a blob, by its <see cref="WalrusBlob.ObjectId"/>.
@@ -114,6 +140,39 @@ public sealed partial class WalrusClient
                 ?? Download.RequestAsync(_gateway, $"/v1/blobs/{blob}", from, end, limit);
     }
 
+    /// <summary>Checks the stored bytes of a whole blob against its id.</summary>
+    /// <exception cref="WalrusException">They do not match.</exception>
+    internal async Task RequireMatchAsync(BlobId blob, IBlobSource stored, CancellationToken cancellationToken)
+    {
+        _parameters ??= LimitsOf(await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)).Encoding;
+        HoldingsBody? holdings = stored.Length < SmallBlobBytes
+            ? null
+            : await _gateway.GetAsync<HoldingsBody>($"/v1/holdings?blobs={blob}", cancellationToken).ConfigureAwait(false);
+        EncodingType likely = holdings?.Blobs is [var holding] ? holding.GetEncoding() : EncodingType.RS2;
+        BlobCheck.Require(blob, stored, _parameters, likely, cancellationToken);
+    }
+
+    private async Task SaveAsync(BlobId blob, FileStream destination, CancellationToken cancellationToken)
+    {
+        if (!ChecksIds)
+        {
+            await CopyAsync(OpenReadAsync(blob, cancellationToken), destination, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        // The id covers the encrypted bytes, so those need a file of their own.
+        using FileStream? encrypted = _options.Encryption is null ? null : TemporaryFile.Create();
+        FileStream stored = encrypted ?? destination;
+        await CopyAsync(OpenStoredAsync(blob, mayBuy: true, cancellationToken), stored, cancellationToken).ConfigureAwait(false);
+        await stored.FlushAsync(cancellationToken).ConfigureAwait(false);
+        await RequireMatchAsync(blob, new FileBlobSource(stored.SafeFileHandle), cancellationToken).ConfigureAwait(false);
+        if (_options.Encryption is { } key)
+        {
+            stored.Position = 0;
+            await CopyAsync(key.DecryptAsync(stored, cancellationToken), destination, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     private async Task<Stream> OpenReadAsync(BlobId blob, QuiltColumns? file, string path, CancellationToken cancellationToken)
     {
         Stream content = await OpenStoredAsync(blob, file, path, mayBuy: true, cancellationToken).ConfigureAwait(false);
@@ -162,7 +221,13 @@ public sealed partial class WalrusClient
         return bytes;
     }
 
-    private static async Task ToFileAsync(Func<Task<Stream>> open, string path, CancellationToken cancellationToken)
+    private static async Task CopyAsync(Task<Stream> opening, Stream destination, CancellationToken cancellationToken)
+    {
+        using Stream content = await opening.ConfigureAwait(false);
+        await content.CopyToAsync(destination, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task ToFileAsync(string path, Func<FileStream, Task> download)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         if (File.Exists(path))
@@ -170,7 +235,7 @@ public sealed partial class WalrusClient
             // A rename would lose the file's permissions and links, so the content is copied into it.
             using FileStream existing = new(path, FileMode.Open, FileAccess.Write, FileShare.None);
             using FileStream complete = TemporaryFile.Create();
-            await DownloadAsync(complete).ConfigureAwait(false);
+            await download(complete).ConfigureAwait(false);
             complete.Position = 0;
             await complete.CopyToAsync(existing, CancellationToken.None).ConfigureAwait(false);
             if (existing.CanSeek && existing.Length > complete.Length)
@@ -178,22 +243,16 @@ public sealed partial class WalrusClient
             return;
         }
 
-        FileStream created = new(path, FileMode.CreateNew, FileAccess.Write, FileShare.None);
+        FileStream created = new(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None);
         try
         {
             using (created)
-                await DownloadAsync(created).ConfigureAwait(false);
+                await download(created).ConfigureAwait(false);
         }
         catch
         {
             File.Delete(path);
             throw;
-        }
-
-        async Task DownloadAsync(Stream destination)
-        {
-            using Stream content = await open().ConfigureAwait(false);
-            await content.CopyToAsync(destination, cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -17,6 +17,11 @@ public sealed record WalrusClientOptions
     /// </summary>
     public ReadOnlyMemory<byte>? TrustedGenesis { get; set; }
 
+    /// <summary>
+    /// If true, a blob that is read into memory or into a file is not checked against its id. That saves the time to encode it again.
+    /// </summary>
+    public bool TrustGateway { get; set; }
+
     /// <summary>Proofs from before this block are rejected. Pass the <see cref="WalrusClient.VerifiedHeight"/> of an earlier run.</summary>
     public ulong MinHeight { get; set; }
 

@@ -33,6 +33,7 @@ internal static class ReadCommand
         Option<string> strict =
             Flag.Create("--strict-consistency-check", "Have the gateway encode the whole blob again, and compare the blob id.");
         Option<string> skip = Flag.Create("--skip-consistency-check", "Do not check that the blob was encoded correctly.");
+        Option<string> trust = Flag.Create("--trust-gateway", "Do not check a whole blob against its id, and pass it on as it arrives.");
         Option<string> genesis = new("--genesis")
         {
             Description = "Trust only this genesis: check the ledger's proof, and read from the storage nodes.",
@@ -42,7 +43,10 @@ internal static class ReadCommand
         ReadRange range = new();
         EncryptionOption encryption = new("Decrypt with the key in this file.");
         Option<string> url = NetworkOptions.Url();
-        Command command = new("read", "Reads a blob, and pays for it if the gateway charges.") { blob, output, strict, skip, genesis, url };
+        Command command = new("read", "Reads a blob, and pays for it if the gateway charges.")
+        {
+            blob, output, strict, skip, trust, genesis, url,
+        };
         payment.AddTo(command);
         range.AddTo(command, strict, payment.Limit);
         encryption.AddTo(command);
@@ -50,7 +54,8 @@ internal static class ReadCommand
         {
             if (result.GetResult(strict) is not null && result.GetResult(skip) is not null)
                 result.AddError($"Use only one of {strict.Name} and {skip.Name}.");
-            else if (result.GetResult(genesis) is not null && (result.GetResult(strict) ?? result.GetResult(skip)) is { } check)
+            else if (result.GetResult(genesis) is not null
+                && (result.GetResult(strict) ?? result.GetResult(skip) ?? result.GetResult(trust)) is { } check)
                 result.AddError($"Use only one of {genesis.Name} and {check.Option.Name}.");
             else if (result.GetResult(genesis) is not null && result.GetResult(blob)?.Tokens is [{ } id] && IsObjectId(id.Value))
                 result.AddError($"Use {genesis.Name} with a blob id: no proof shows which blob an object has.");
@@ -63,6 +68,9 @@ internal static class ReadCommand
             ConsistencyCheck check = parsed.Has(strict) ? ConsistencyCheck.Strict
                 : parsed.Has(skip) ? ConsistencyCheck.Skip : ConsistencyCheck.Default;
             CopyBlob copy = payment.Open(parsed, gateway, account, console, check).ReadAsync;
+            // A blob that its writer encoded wrongly has no content that matches its id.
+            if (!parsed.Has(trust) && !parsed.Has(skip))
+                copy = Verifying(copy, gateway);
             if (parsed.GetValue(genesis) is not null || range.IsGiven(parsed))
                 copy = ThroughClient(gateway, parsed.GetValue(genesis), console, DecryptRangeAsync);
             else if (key is not null)
@@ -94,6 +102,26 @@ internal static class ReadCommand
             await using Stream stored = await walrus.OpenReadAsync(blob, cancellationToken);
             return new ReadReceipt(await copy(stored, destination, cancellationToken), 0, 0, 0);
         };
+
+    /// <summary>
+    /// Checks a whole blob against its id. A file is checked in place, because it is discarded after a failure. Any other destination
+    /// receives nothing before the check.
+    /// </summary>
+    private static CopyBlob Verifying(CopyBlob download, Gateway gateway) => async (blob, destination, cancellationToken) =>
+    {
+        var file = (destination is CiphertextWatch watch ? watch.Destination : destination) as FileStream;
+        await using FileStream? spool = file is null ? TemporaryFile.Create() : null;
+        ReadReceipt receipt = await download(blob, spool ?? destination, cancellationToken);
+        using WalrusClient walrus = new(gateway.Http);
+        await walrus.RequireMatchAsync(blob, new FileBlobSource((file ?? spool)!.SafeFileHandle), cancellationToken);
+        if (spool is not null)
+        {
+            spool.Position = 0;
+            await spool.CopyToAsync(destination, cancellationToken);
+        }
+
+        return receipt;
+    };
 
     /// <summary>Downloads an encrypted blob first, because decryption needs a seekable stream.</summary>
     private static CopyBlob ThroughTemporaryFile(CopyBlob download, CopyContent copy) =>

@@ -116,14 +116,9 @@ internal sealed class ChunkSource(ClientDependencies parts)
         await content.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
         RedStuffParameters encoding = parts.Verified?.Limits.Encoding
             ?? WalrusClient.LimitsOf(await parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)).Encoding;
-        bool fits = bytes.Length <= encoding.MaxBlobSize;
-        if (!fits || IdOf(bytes, encoding) != id)
-        {
-            // Only a full blob can be the root of a collection.
-            return fits && (IdOf(bytes, encoding, EncodingType.Compact) == id || IdOf(bytes, encoding, EncodingType.Balanced) == id)
-                ? (null, bytes.Length)
-                : throw new WalrusException(WalrusError.VerificationFailed, $"The gateway sent bytes that do not match blob {id}.");
-        }
+        // Only a full blob can be the root of a collection.
+        if (BlobCheck.Require(id, new MemoryBlobSource(bytes), encoding, EncodingType.RS2, cancellationToken) != EncodingType.RS2)
+            return (null, bytes.Length);
 
         try
         {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Walrus.Cli.Tests.Network;
 using Walrus.Cli.Tests.Support;
 using Walrus.Client.Collections;
 using Walrus.Core.Identifiers;
@@ -426,19 +427,5 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
             request.RequestUri!.AbsolutePath == $"/v1/blobs/{blocked}"
                 ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.UnavailableForLegalReasons))
                 : base.SendAsync(request, cancellationToken);
-    }
-
-    /// <summary>Modifies or drops a gateway's responses after the gateway has processed the request.</summary>
-    private sealed class Meddler(HttpMessageHandler gateway, Func<HttpRequestMessage, byte[], byte[]> change) : DelegatingHandler(gateway)
-    {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            HttpResponseMessage answer = await base.SendAsync(request, cancellationToken);
-            HttpContent original = answer.Content;
-            answer.Content = new ByteArrayContent(change(request, await original.ReadAsByteArrayAsync(cancellationToken)));
-            foreach ((string name, IEnumerable<string> values) in original.Headers)
-                answer.Content.Headers.TryAddWithoutValidation(name, values);
-            return answer;
-        }
     }
 }

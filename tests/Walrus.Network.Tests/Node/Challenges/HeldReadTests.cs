@@ -17,7 +17,7 @@ public sealed class HeldReadTests
     public async Task Waiting_for_a_paused_read_does_not_count_as_a_retry()
     {
         using HttpClient http = Gateway(Held(), Held(), Held(), Sends(HttpStatusCode.OK, 2, [1, 2]));
-        using WalrusClient walrus = new(http, new() { MaxAttempts = 2 });
+        using WalrusClient walrus = new(http, new() { MaxAttempts = 2, TrustGateway = true });
 
         Assert.Equal([1, 2], await walrus.ReadAllBytesAsync(default(BlobId), Test));
     }
