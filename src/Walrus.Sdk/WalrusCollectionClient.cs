@@ -67,14 +67,14 @@ public sealed class WalrusCollectionClient
         _parts.Gateway.GetOriginAsync(id.ToString(), cancellationToken);
 
     /// <summary>
-    /// Gets the lifetime of a collection or a single blob. With a trusted genesis, each blob's end epoch is verified, but its funds are
-    /// not.
+    /// Gets the lifetime of a collection or a single blob, and has the gateway check that the nodes still store each blob. With a trusted
+    /// genesis, each blob's end epoch is verified, but its funds and the result of that check are not.
     /// </summary>
     /// <exception cref="WalrusException">The id is unknown or has expired.</exception>
     public async Task<CollectionStatus> GetStatusAsync(BlobId id, CancellationToken cancellationToken = default)
     {
         SizedBlob[] blobs = await new ChunkSource(_parts).ListBlobsAsync(id, cancellationToken).ConfigureAwait(false);
-        return await _holdings.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
+        return await new Holdings(_parts) { Probes = true }.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -265,7 +265,14 @@ public sealed record PublishedCollection(
 /// <param name="IsPermanent">True if no blob can be deleted before that epoch.</param>
 /// <param name="Kept">The funds for renewals, or null unless every blob is renewed automatically.</param>
 public sealed record CollectionStatus(
-    int Blobs, int MissingBlobs, Epoch EndEpoch, DateTimeOffset ExpiresOn, bool IsPermanent, KeptStatus? Kept);
+    int Blobs, int MissingBlobs, Epoch EndEpoch, DateTimeOffset ExpiresOn, bool IsPermanent, KeptStatus? Kept)
+{
+    /// <summary>
+    /// The number of blobs that are paid for, but that too few nodes can deliver now. <see cref="WalrusCollectionClient.GetStatusAsync"/>
+    /// checks this.
+    /// </summary>
+    public int UnreadableBlobs { get; init; }
+}
 
 /// <summary>The funds from which gateways renew a collection.</summary>
 /// <param name="Funds">The remaining funds of all blobs, in FROST.</param>

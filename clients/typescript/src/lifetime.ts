@@ -1,4 +1,5 @@
 import { least } from './arrays.ts';
+import { WalrusError } from './errors.ts';
 import { getHoldings } from './ledger/queries.ts';
 import type { Network } from './network.ts';
 
@@ -15,17 +16,21 @@ export interface Lifetime {
   readonly keptUntil: Date | undefined;
 }
 
+/** With `probe`, it fails if too few nodes can deliver a blob that the ledger lists. */
 export async function findLifetime(
   network: Network,
   blobIds: readonly string[],
   signal: AbortSignal | undefined,
+  options: { probe?: true } = {},
 ): Promise<Lifetime | undefined> {
   const { calendar } = await network.getState(signal);
-  const holdings = await getHoldings(network.gateway, blobIds, undefined, signal);
+  const holdings = await getHoldings(network.gateway, blobIds, undefined, signal, options);
   const copies: { endEpoch: number | undefined; permanentEndEpoch: number | undefined }[] = [];
   for (const holding of holdings) copies.push((await network.prove(holding.blobId, signal)) ?? holding);
   const endEpoch = least(copies.map((copy) => copy.endEpoch ?? 0));
   if (endEpoch <= calendar.epoch) return undefined;
+  const lost = holdings.filter((holding) => holding.unreadable).length;
+  if (lost > 0) throw new WalrusError('Unavailable', `It is paid for, but ${lost} of its ${blobIds.length} blobs cannot be read.`);
   const fundedUntil = least(holdings.map((holding) => holding.kept?.fundedUntilEpoch ?? 0));
   return {
     endEpoch,

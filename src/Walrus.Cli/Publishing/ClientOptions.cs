@@ -54,6 +54,8 @@ internal sealed class ClientOptions(AccountUse use)
     /// <summary>The options that require an account.</summary>
     public Option[] NeedAccount { get; init; } = [];
 
+    public bool HasGenesis(ParseResult parsed) => parsed.GetValue(_genesis) is not null;
+
     public Command Runs(Command command, CommandConsole console, Func<ClientSession, ParseResult, CancellationToken, Task<IReport>> work)
     {
         foreach (Option option in (Option[])[_wallet, _payUpTo, use == AccountUse.Reads ? _genesis : _maxFee])

@@ -87,9 +87,21 @@ internal static class CollectionCommand
     private static Command CreateStatus(CommandConsole console)
     {
         Argument<string> id = Id();
-        Command command = new("status", "Shows how long a collection or a kept blob lasts. With --genesis, it proves every blob.") { id };
-        return new ClientOptions(AccountUse.Reads).Runs(command, console, async (session, parsed, cancellationToken) =>
-            ReportStatus(console, IdOf(parsed, id), await session.Walrus.Collections.GetStatusAsync(IdOf(parsed, id), cancellationToken)));
+        Command command = new("status", "Checks that a collection or a kept blob can be read, and shows how long it lasts.") { id };
+        ClientOptions client = new(AccountUse.Reads);
+        return client.Runs(command, console, async (session, parsed, cancellationToken) =>
+        {
+            CollectionStatus status = await session.Walrus.Collections.GetStatusAsync(IdOf(parsed, id), cancellationToken);
+            Report report = ReportStatus(console, IdOf(parsed, id), status);
+            if (client.HasGenesis(parsed))
+            {
+                console.Error.WriteLine(
+                    "The proofs show that each blob is certified and paid for, not that the nodes still have it. "
+                    + "That, and any funds, are the gateway's word. `walrus download --genesis` verifies every byte.");
+            }
+
+            return report;
+        });
     }
 
     private static Report ReportStatus(CommandConsole console, BlobId id, CollectionStatus status)
@@ -99,6 +111,13 @@ internal static class CollectionCommand
             throw new CommandFailedException(
                 $"Collection {id} is incomplete: {status.MissingBlobs} of its {status.Blobs} blobs have expired or were deleted.",
                 "Publish it again.");
+        }
+
+        if (status.UnreadableBlobs > 0)
+        {
+            throw new CommandFailedException(
+                $"Collection {id} is paid for, but {status.UnreadableBlobs} of its {status.Blobs} blobs cannot be read.",
+                "`walrus health` shows which storage nodes are down. If none is, publish it again.");
         }
 
         if (status.Kept is { IsRunningLow: true } kept)

@@ -152,7 +152,10 @@ internal sealed class Holdings(ClientDependencies parts)
             kept = new KeptStatus(funds, until, calendar.StartOf(until), isRunningLow);
         }
 
-        return new CollectionStatus(holdings.Length, missing, end, calendar.StartOf(end), isPermanent, kept);
+        return new CollectionStatus(holdings.Length, missing, end, calendar.StartOf(end), isPermanent, kept)
+        {
+            UnreadableBlobs = holdings.Count(static blob => blob.Unreadable is true),
+        };
     }
 
     /// <summary>

@@ -33,10 +33,13 @@ export class WalrusCollectionClient {
     return new WalrusCollection(await ManifestReader.open(this.#network, collectionId, this.#network.trusts(options), options.signal));
   }
 
-  /** How long its shortest blob lasts. Undefined if the collection does not exist, or a part of it has expired. */
+  /**
+   * How long its shortest blob lasts. Undefined if the collection does not exist, or a part of it has expired.
+   * It fails with `Unavailable` if the gateway finds that too few nodes can deliver a blob. No proof covers that check.
+   */
   async find(collectionId: string, { signal }: CallOptions = {}): Promise<Lifetime | undefined> {
     const blobIds = await findBlobsOf(this.#network, collectionId, signal);
-    return blobIds && findLifetime(this.#network, blobIds, signal);
+    return blobIds && findLifetime(this.#network, blobIds, signal, { probe: true });
   }
 
   /** Pays for more epochs after the end of its shortest blob, or for those that it lacks to last until a time. */

@@ -44,6 +44,7 @@ export function collectionTests(server: TestServer): void {
 
   repeatTests(server);
   versionTests(server);
+  lossTests(server);
 }
 
 function repeatTests(server: TestServer): void {
@@ -130,5 +131,20 @@ function versionTests(server: TestServer): void {
       /but the content is blob/,
     );
     assert.equal(stores, 1);
+  });
+}
+
+function lossTests(server: TestServer): void {
+  test('find fails if the nodes have lost a blob that the ledger lists', async () => {
+    const { collectionId } = await server.client().collections.publish({ 'index.html': 'a lost pack' });
+    const walrus = server.client({
+      fetch: async (url, request) => {
+        const response = await fetch(url, request);
+        if (!url.searchParams.has('probe')) return response;
+        const lost = (await response.text()).replace('"blobId"', '"unreadable":true,"blobId"');
+        return new Response(lost, { headers: { 'Content-Type': 'application/json' } });
+      },
+    });
+    await failure(walrus.collections.find(collectionId), 'Unavailable', /1 of its 2 blobs cannot be read/);
   });
 }

@@ -1,0 +1,49 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Walrus.Cli.Tests.Network;
+using Walrus.Cli.Tests.Support;
+using Walrus.Core.Identifiers;
+using Walrus.Testing;
+
+namespace Walrus.Cli.Tests.Publishing;
+
+public sealed class CollectionStatusTests(LiveNetwork live)
+{
+    [Fact]
+    public async Task Status_fails_if_the_nodes_have_lost_a_blob_that_the_ledger_lists()
+    {
+        BlobId id = await PublishAsync(live, "a lost pack");
+        using Meddler gateway = new(await live.CreateHandlerAsync(), static (request, body) =>
+        {
+            if (!request.RequestUri!.Query.Contains("probe=true", StringComparison.Ordinal))
+                return body;
+            JsonNode holdings = JsonNode.Parse(body)!;
+            holdings["blobs"]![0]!["unreadable"] = true;
+            return Encoding.UTF8.GetBytes(holdings.ToJsonString());
+        });
+
+        (await Task.Run(() => CliRun.Of(gateway, "collection", "status", $"{id}"))).AssertFails(1, "1 of its 2 blobs cannot be read");
+        (await live.RunAsync("collection", "status", $"{id}")).AssertDone();
+    }
+
+    [Fact, Scenario]
+    public async Task Status_with_a_genesis_says_what_the_proofs_do_not_show()
+    {
+        // The command rejects proofs that are old by its own clock.
+        await using LiveNetwork own = new(new() { Nodes = 1, Shards = LiveNetwork.Shards, StartTime = TimeProvider.System.GetUtcNow() });
+        BlobId id = await PublishAsync(own, "a proven pack");
+        using TemporaryFolder folder = new();
+        WalrusNetwork network = await own.GetAsync();
+        string genesis = folder.Write("genesis", await network.Gateway.GetByteArrayAsync(new Uri("/v1/ledger/genesis", UriKind.Relative)));
+
+        CliRun run = await own.RunAsync("collection", "status", $"{id}", "--genesis", genesis);
+        Assert.True(run.ExitCode == 0, run.Error);
+        Assert.Contains("not that the nodes still have it", run.Error, StringComparison.Ordinal);
+    }
+
+    private static async Task<BlobId> PublishAsync(LiveNetwork network, string text)
+    {
+        CollectionFile[] files = [CollectionFile.FromBytes("a", Encoding.UTF8.GetBytes(text))];
+        return (await (await network.GetAsync()).Walrus.Collections.PublishAsync(files)).Id;
+    }
+}
