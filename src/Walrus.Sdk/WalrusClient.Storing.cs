@@ -207,13 +207,9 @@ public sealed partial class WalrusClient
             : throw new WalrusException(
                 WalrusError.VerificationFailed, $"The gateway reports {network.Info.Shards} shards, which no network has.");
 
-    /// <summary>Returns the default lifetime in epochs. It adds one epoch, because the current epoch may be about to end.</summary>
-    internal static uint UsualEpochs(TimeSpan epoch, uint maxEpochs) =>
-        (uint)Math.Min(1 + Math.Ceiling(StoreOrder.UsualLifetime / epoch), maxEpochs);
-
     private StoreOrder OrderOf(StoreOptions options, string? fileName, NetworkLimits limits)
     {
-        uint epochs = options.Epochs ?? UsualEpochs(limits.EpochDuration, limits.MaxEpochs);
+        uint epochs = options.Epochs ?? StoreOrder.UsualEpochs(limits.EpochDuration, limits.MaxEpochs);
         if (epochs < 1 || epochs > limits.MaxEpochs)
             throw new WalrusException(WalrusError.Refused, $"This network stores blobs for 1 to {limits.MaxEpochs} epochs, not {epochs}.");
         FileHeaders given = new(options.Name, options.ContentType);

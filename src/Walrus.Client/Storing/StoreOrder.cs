@@ -14,10 +14,12 @@ public sealed record StoreOrder(uint Epochs)
     public static StoreOrder Usual(NetworkDetails network)
     {
         ArgumentNullException.ThrowIfNull(network);
-        // The current epoch may be about to end, so it does not count towards the lifetime.
-        double epochs = 1 + Math.Ceiling(UsualLifetime / network.EpochDuration);
-        return new StoreOrder((uint)Math.Min(epochs, network.Info.MaxEpochsAhead));
+        return new StoreOrder(UsualEpochs(network.EpochDuration, network.Info.MaxEpochsAhead));
     }
+
+    /// <summary>Returns the default lifetime in epochs. The current epoch may be about to end, so it does not count.</summary>
+    internal static uint UsualEpochs(TimeSpan epochDuration, uint maxEpochs) =>
+        (uint)Math.Min(1 + Math.Ceiling(UsualLifetime / epochDuration), maxEpochs);
 
     /// <summary>Whether the blob cannot be deleted before it expires.</summary>
     public bool Permanent { get; init; }

@@ -54,6 +54,9 @@ internal sealed class AdmittedToken(UploadToken token, bool verifiesUpload, Used
 {
     private bool _isSpent;
 
+    /// <summary>Returns the lifetime closest to <paramref name="epochs"/> that the token allows.</summary>
+    public uint FitEpochs(uint epochs) => uint.CreateSaturating(token.Epochs ?? Math.Min(epochs, token.MaxEpochs ?? epochs));
+
     /// <summary>Checks the request's parameters against the token before the body is received.</summary>
     /// <exception cref="RefusalException">The token does not allow these parameters.</exception>
     public void RequireRequest(StoreRequest request)

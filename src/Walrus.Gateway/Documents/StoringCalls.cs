@@ -8,8 +8,9 @@ internal static class StoringCalls
 {
     private static readonly Parameter[] Options =
     [
-        Parameter.Query("epochs", "Lifetime in epochs from the current one.", new("""{"type":"integer","minimum":1,"default":1}"""), 5)
-            .Usual(),
+        Parameter.Query(
+            "epochs", "Lifetime in epochs from the current one. By default at least seven days, if the network and the token allow.",
+            new("""{"type":"integer","minimum":1}"""), 5).Usual(),
         Parameter.Query("permanent", "Not deletable.", Schema.Flag),
         Parameter.Query("deletable", "Deletable, which is the default.", Schema.Flag),
         Parameter.Query("send_object_to", "Address that gets the Blob object.", example: Values.Address),

@@ -2,12 +2,14 @@ using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Http;
 using Walrus.Client.StorageNodes;
+using Walrus.Client.Storing;
 using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Aggregating;
+using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Blobs;
 using Walrus.Grains.Contracts.Blobs;
@@ -38,6 +40,14 @@ internal sealed partial class Publisher(
 
     /// <summary>The network's encoding.</summary>
     public RedStuffParameters Parameters => committees.Current.Parameters;
+
+    /// <summary>Returns the lifetime of a store that names none. It is the same as in the clients, as far as the token allows.</summary>
+    public uint DefaultEpochs(AdmittedToken? token)
+    {
+        uint usual = replica.Read(static machine =>
+            StoreOrder.UsualEpochs(TimeSpan.FromMilliseconds(machine.Genesis.EpochDurationMs), machine.Genesis.MaxEpochsAhead));
+        return token?.FitEpochs(usual) ?? usual;
+    }
 
     /// <summary>Returns the arrival time and block height for a request that is received now.</summary>
     public Arrival Now() => new(time.GetTimestamp(), replica.Read(static machine => machine.Head.Header.Height));

@@ -46,8 +46,8 @@ internal sealed class PublisherEndpoints(
             using AdmittedToken? token = gate?.Admit(http.Request);
             QueryReader query = QueryReader.Strict(http.Request.Query, [.. StoreRequest.Parameters, Batch]);
             bool isBatched = query.Flag(Batch) ?? false;
-            StoreRequest request =
-                Complete(http, StoreRequest.Parse(query), isBatched ? QuiltResponse.Attributes : FileAttributes(http.Request));
+            StoreRequest asked = StoreRequest.Parse(query, publisher.DefaultEpochs(token));
+            StoreRequest request = Complete(http, asked, isBatched ? QuiltResponse.Attributes : FileAttributes(http.Request));
             if (isBatched)
                 request.RequireFullEncoding("batches");
             token?.RequireRequest(request);
@@ -72,7 +72,8 @@ internal sealed class PublisherEndpoints(
         await guard.RunAsync(http, async () =>
         {
             using AdmittedToken? token = gate?.Admit(http.Request);
-            StoreRequest request = Complete(http, StoreRequest.Parse(http.Request.Query), QuiltResponse.Attributes);
+            StoreRequest request =
+                Complete(http, StoreRequest.Parse(http.Request.Query, publisher.DefaultEpochs(token)), QuiltResponse.Attributes);
             request.RequireFullEncoding("quilts");
             token?.RequireRequest(request);
             string boundary = QuiltForm.BoundaryOf(http.Request);

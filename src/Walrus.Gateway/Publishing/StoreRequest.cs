@@ -83,16 +83,17 @@ internal sealed record StoreRequest
     /// <exception cref="RefusalException">
     /// A parameter is unknown, repeated or malformed, or both permanent and deletable are set.
     /// </exception>
-    public static StoreRequest Parse(IQueryCollection query) => Parse(QueryReader.Strict(query, Parameters));
+    public static StoreRequest Parse(IQueryCollection query, uint defaultEpochs) =>
+        Parse(QueryReader.Strict(query, Parameters), defaultEpochs);
 
     /// <summary>Parses the store parameters from a query that may contain other parameters too.</summary>
-    public static StoreRequest Parse(QueryReader read)
+    public static StoreRequest Parse(QueryReader read, uint defaultEpochs)
     {
         bool permanent = read.Flag("permanent") ?? false;
         bool deletable = read.Flag("deletable") ?? false;
         StoreRequest request = new()
         {
-            Epochs = read.Number("epochs") ?? 1,
+            Epochs = read.Number("epochs") ?? defaultEpochs,
             Permanent = permanent,
             Receiver = read.Recipient("send_object_to"),
             Share = read.Flag("share") ?? false,

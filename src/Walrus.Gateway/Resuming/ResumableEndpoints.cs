@@ -44,16 +44,18 @@ internal sealed class ResumableEndpoints(
     {
         UploadHeaders.SetLimit(http.Response, intake.MaxBytes, ResumableUpload.EmptyRetention);
         using AdmittedToken? token = gate?.Admit(http.Request);
-        StoreRequest request = StoreRequest.Parse(http.Request.Query);
+        StoreRequest request = StoreRequest.Parse(http.Request.Query, publisher.DefaultEpochs(token));
         publisher.RequireAllowed(request);
         token?.RequireRequest(request);
         long? length = UploadHeaders.Number(http.Request, UploadHeaders.TotalLength);
         intake.RequireRoom(length);
         token?.Spend(
             length ?? throw RefusalException.Malformed($"with a token, the total length must be declared: {UploadHeaders.TotalLength}"));
+        // The token is gone when the last part arrives, so the record has the lifetime that it allowed.
+        QueryString query = http.Request.QueryString;
         ResumableUpload upload = uploads.Begin(new UploadRecord
         {
-            Query = http.Request.QueryString.ToString(),
+            Query = (http.Request.Query.ContainsKey("epochs") ? query : query.Add("epochs", $"{request.Epochs}")).ToString(),
             Attributes = [.. PublisherEndpoints.FileAttributes(http.Request).Pairs],
             Key = (IdempotencyHeader.Parse(http.Request) ?? IdempotencyKey.Random()).Hash,
             Length = length,
@@ -153,7 +155,8 @@ internal sealed class ResumableEndpoints(
         if (upload.Record.Length is { } length && length != turn.Length)
             throw WrongLength($"{length} bytes were declared, but only {turn.Length} arrived");
         IdempotencyKey key = new(upload.Record.Key);
-        StoreRequest request = StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(upload.Record.Query)));
+        StoreRequest request =
+            StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(upload.Record.Query)), publisher.DefaultEpochs(token: null));
         request = request with { Key = key, Attributes = key.AddTo(BlobAttributes.From(upload.Record.Attributes)) };
         // Mark the upload as complete unless the error is transient. After a transient error, the client retries with an empty last part.
         http.Response.OnStarting(() =>

@@ -1,6 +1,7 @@
 using Walrus.Client.Buffers;
 using Walrus.Client.Collections;
 using Walrus.Client.Json;
+using Walrus.Client.Storing;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Publishing;
@@ -152,7 +153,7 @@ internal sealed class KeepPlan
     /// Returns the lifetime of a new copy in epochs. It only needs to cover a slow upload and the transaction that sets up automatic
     /// renewal.
     /// </summary>
-    private static uint CopyEpochs(Prices prices) => WalrusClient.UsualEpochs(prices.Calendar.Duration, prices.Info.MaxEpochsAhead);
+    private static uint CopyEpochs(Prices prices) => StoreOrder.UsualEpochs(prices.Calendar.Duration, prices.Info.MaxEpochsAhead);
 
     private void AddCommands(TransactionBuilder commands, Step step)
     {

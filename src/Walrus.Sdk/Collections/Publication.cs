@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using Walrus.Client.Collections;
 using Walrus.Client.Json;
+using Walrus.Client.Storing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Ledger.Publishing;
@@ -133,7 +134,7 @@ internal sealed class Publication
         uint max = prices.Info.MaxEpochsAhead;
         uint epochs = options.ExpiresOn is { } date
             ? prices.Calendar.EpochsUntil(date, max)
-            : options.Epochs ?? WalrusClient.UsualEpochs(prices.Calendar.Duration, max);
+            : options.Epochs ?? StoreOrder.UsualEpochs(prices.Calendar.Duration, max);
         return epochs >= 1 && epochs <= max
             ? epochs
             : throw new WalrusException(WalrusError.Refused, $"This network stores blobs for 1 to {max} epochs, not {epochs}.");

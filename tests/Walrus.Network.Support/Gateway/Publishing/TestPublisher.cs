@@ -147,7 +147,8 @@ internal sealed class TestPublisher : ILedgerOrderer
                 ["epochs"] = $"{epochs}",
                 ["permanent"] = permanent ? "true" : "false",
                 ["reuse_resources"] = reuse ? "true" : "false",
-            }));
+            }),
+            defaultEpochs: 1);
         if (key is not null)
         {
             IdempotencyKey known = IdempotencyHeader.Parse(

@@ -53,6 +53,33 @@ public sealed class AuthenticatedPublisherTests(GatewayFixture fixture) : IAsync
     public async Task A_token_with_invalid_or_mismatched_claims_is_rejected(string claims, int code, string reason) =>
         await AssertAsync((HttpStatusCode)code, reason, _strict, Token(claims), Aim);
 
+    [Theory]
+    [InlineData("epochs", false)]
+    [InlineData("max_epochs", false)]
+    [InlineData("max_epochs", true)]
+    public async Task A_store_without_epochs_lasts_as_long_as_its_token_allows(string claim, bool isResumable)
+    {
+        string token = Token($"{Claims},\"{claim}\":3");
+        using HttpResponseMessage answer = isResumable ? await UploadInPartsAsync() : await PutAsync(_strict, token, "/v1/blobs");
+        Assert.Contains("\"epochsAhead\":3}", await answer.Content.ReadAsStringAsync(Test), StringComparison.Ordinal);
+
+        async Task<HttpResponseMessage> UploadInPartsAsync()
+        {
+            using HttpRequestMessage first = new(HttpMethod.Put, "/v1/blobs")
+            {
+                Content = new ByteArrayContent([]),
+                Headers = { { "Authorization", token }, { "Upload-Complete", "?0" }, { "Upload-Length", "1" } },
+            };
+            using HttpResponseMessage begun = await _strict.Http.SendAsync(first, Test);
+            using HttpRequestMessage last = new(HttpMethod.Patch, new Uri(first.RequestUri!, begun.Headers.Location!))
+            {
+                Content = new ByteArrayContent([9]) { Headers = { { "Content-Type", "application/partial-upload" } } },
+                Headers = { { "Upload-Complete", "?1" }, { "Upload-Offset", "0" } },
+            };
+            return await _strict.Http.SendAsync(last, Test);
+        }
+    }
+
     [Fact]
     public async Task A_token_signed_with_another_key_is_rejected()
     {

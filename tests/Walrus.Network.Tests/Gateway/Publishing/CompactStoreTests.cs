@@ -28,7 +28,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
 
     private static readonly RedStuffParameters Parameters = new(10);
     private static readonly BlobEncoder Encoder = new(Parameters) { EncodingType = EncodingType.Compact };
-    private static readonly StoreRequest Request = StoreRequest.Parse(QueryCollection.Empty);
+    private static readonly StoreRequest Request = StoreRequest.Parse(QueryCollection.Empty, defaultEpochs: 1);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -105,7 +105,8 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         var failure = await Assert.ThrowsAsync<InsufficientConfirmationsException>(() => StoreDirectlyAsync(gateway, bytes));
 
         Assert.Contains($"Absent: {full.Name} (", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(0, JsonElement.Parse(await PutAsync(Compact, bytes)).GetProperty("newlyCreated").GetProperty("cost").GetInt64());
+        JsonElement retry = JsonElement.Parse(await PutAsync($"{Compact}&epochs=1", bytes));
+        Assert.Equal(0, retry.GetProperty("newlyCreated").GetProperty("cost").GetInt64());
         await AssertStoredAsync(bytes);
     }
 

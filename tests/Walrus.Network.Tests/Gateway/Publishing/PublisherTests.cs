@@ -36,6 +36,15 @@ public sealed class PublisherTests(GatewayFixture fixture)
     }
 
     [Fact]
+    public async Task A_store_without_epochs_lasts_as_long_as_one_by_the_client()
+    {
+        WalrusBlob usual = await fixture.Network.Walrus.StoreAsync(GatewayFixture.Bytes(14, 400));
+        JsonElement created = (await PutAsync("/v1/blobs", GatewayFixture.Bytes(15, 400))).GetProperty("newlyCreated");
+        JsonElement blob = created.GetProperty("blobObject");
+        Assert.Equal(usual.EndEpoch.Value, blob.GetProperty("storage").GetProperty("endEpoch").GetUInt32());
+    }
+
+    [Fact]
     public async Task A_sufficient_permanent_copy_is_reported_as_already_certified_unless_forced()
     {
         byte[] bytes = GatewayFixture.Bytes(11, 3_000);

@@ -214,7 +214,8 @@ public sealed class SharedStoresTests(GatewayFixture fixture)
 
             async Task<PublishOutcome.NewlyCreated> StoreAsync(Publisher publisher, string query) => Created(await publisher.StoreAsync(
                 new MemoryBlobSource(GatewayFixture.Bytes(603, 100)),
-                StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(query))), arrival, TestContext.Current.CancellationToken));
+                StoreRequest.Parse(new QueryCollection(QueryHelpers.ParseQuery(query)), defaultEpochs: 1),
+                arrival, TestContext.Current.CancellationToken));
         }
     }
 
