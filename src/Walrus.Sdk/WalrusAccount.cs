@@ -1,6 +1,7 @@
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
+using Walrus.Sdk;
 
 namespace Walrus;
 
@@ -22,9 +23,14 @@ public sealed class WalrusAccount : IDisposable
 
     /// <summary>Loads an account from a key file written by <c>walrus generate-wallet</c> or a development server.</summary>
     /// <exception cref="InvalidDataException">The file is not a key file.</exception>
-    public static WalrusAccount FromFile(string path) => FromSeed(
-        AccountKeyFile.Parse(TextFile.Read(path))
-        ?? throw new InvalidDataException($"'{path}' is not a key file: {AccountKeyFile.Expected}."));
+    public static WalrusAccount FromFile(string path)
+    {
+        if (!File.Exists(path) && SecretContent.MayBeKey(path))
+            throw new FileNotFoundException("There is no key file with the given name, which is not shown because it may be a key.");
+        return FromSeed(
+            AccountKeyFile.Parse(TextFile.Read(path))
+            ?? throw new InvalidDataException($"'{path}' is not a key file: {AccountKeyFile.Expected}."));
+    }
 
     /// <summary>Creates an account that takes ownership of the key and disposes it.</summary>
     internal static WalrusAccount Of(Ed25519Account key) => new(key);

@@ -31,6 +31,9 @@ function findObstacle(contentUrls: readonly string[]): string | undefined {
       'Anybody on the way could change it and take your key. Use HTTPS, or the walrus command.'
     );
   }
+  if (!('fromHex' in Uint8Array)) {
+    return 'This page has no wallet, because this browser is too old. Use Chrome 140, Firefox 133, Safari 18.2 or a later one.';
+  }
   if (contentUrls.some((url) => URL.canParse(url) && new URL(url).origin === location.origin)) {
     return (
       'This page has no wallet, because stored web pages are served from the same host and port, and could take your key. ' +

@@ -525,12 +525,13 @@ catchFocus()}async#d(){this.#n=void 0,this.#i("The wallet is closed."),await thi
 let t=this.#n?.account.address;t===void 0?this.#t?.panel.showClosed(n=>{this.#u(n)},()=>this.#f()):this.#t?.panel.showOpen(
 t,()=>{this.#d()}),await this.#t?.page.invokeMethodAsync("ShowAccount",t??null)}#i(t){this.#t?.panel.say(t)}};var $s=3e4,Yr;function gc(e,t,n,r){let o=new Qt(e),s=Fs(r);if(s!==void 0){o.showObstacle(s);return}Yr??=qs(n),Yr.attach(
 o,t)}function Fs(e){if(!isSecureContext)return"This page has no wallet, because it was not loaded over HTTPS or from thi\
-s computer. Anybody on the way could change it and take your key. Use HTTPS, or the walrus command.";if(e.some(t=>URL.canParse(
-t)&&new URL(t).origin===location.origin))return"This page has no wallet, because stored web pages are served from the sa\
-me host and port, and could take your key. Use the walrus command, or ask the operator to give the dashboard an address \
-of its own."}function qs(e){let t=new je(new Kt(e,{maxAttempts:2,timeout:$s}));return document.addEventListener("submit",
-n=>{let r=n.target;if(!(r instanceof HTMLFormElement)||r.dataset.wallet===void 0)return;n.preventDefault();let o=new Map(
-[...new FormData(r,n.submitter)].map(([s,i])=>[s,String(i)]));t.act(r.dataset.wallet,r,o)}),t}export{gc as attach};
+s computer. Anybody on the way could change it and take your key. Use HTTPS, or the walrus command.";if(!("fromHex"in Uint8Array))
+return"This page has no wallet, because this browser is too old. Use Chrome 140, Firefox 133, Safari 18.2 or a later one\
+.";if(e.some(t=>URL.canParse(t)&&new URL(t).origin===location.origin))return"This page has no wallet, because stored web\
+ pages are served from the same host and port, and could take your key. Use the walrus command, or ask the operator to g\
+ive the dashboard an address of its own."}function qs(e){let t=new je(new Kt(e,{maxAttempts:2,timeout:$s}));return document.
+addEventListener("submit",n=>{let r=n.target;if(!(r instanceof HTMLFormElement)||r.dataset.wallet===void 0)return;n.preventDefault();
+let o=new Map([...new FormData(r,n.submitter)].map(([s,i])=>[s,String(i)]));t.act(r.dataset.wallet,r,o)}),t}export{gc as attach};
 /*! Bundled license information:
 
 @noble/curves/utils.js:

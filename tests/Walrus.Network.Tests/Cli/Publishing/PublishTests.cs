@@ -270,6 +270,8 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
         Assert.Equal(expected.Address, read.Address);
         string typo = _folder.Write("typo", Encoding.ASCII.GetBytes(key.Replace('q', 'p').Replace('A', 'B')));
         Assert.Throws<InvalidDataException>(() => WalrusAccount.FromFile(typo));
+        string seed = new('a', 64);
+        Assert.DoesNotContain(seed, Assert.Throws<FileNotFoundException>(() => WalrusAccount.FromFile(seed)).ToString());
     }
 
     [Fact]

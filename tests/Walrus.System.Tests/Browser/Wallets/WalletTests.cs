@@ -147,6 +147,17 @@ public sealed partial class WalletTests(Browser browser) : IClassFixture<Browser
     }
 
     [Fact]
+    public async Task A_browser_that_cannot_read_keys_is_told_so_before_a_key_is_chosen()
+    {
+        await using HolderNetwork network = await HolderNetwork.StartAsync();
+        await using Window window = await browser.OpenAsync(network.Dashboard);
+        await window.Page.AddInitScriptAsync("delete Uint8Array.fromHex");
+        await window.GoAsync("/wallet");
+        await Expect(window.Page.Locator("[aria-labelledby=key]")).ToContainTextAsync("because this browser is too old");
+        await Expect(window.Page.Locator("input[type=file]")).ToHaveCountAsync(0);
+    }
+
+    [Fact]
     public async Task Without_HTTPS_or_loopback_the_page_says_why_it_has_no_wallet()
     {
         await using HolderNetwork network = await HolderNetwork.StartAsync();
