@@ -26,7 +26,8 @@ public sealed class QuiltStoreTests(GatewayFixture fixture)
         Assert.All(quilt.Patches.Values, static id => Assert.Equal(50, id.Length));
         ObjectId id = ObjectId.Parse(blob.GetProperty("id").GetString()!);
         Assert.Equal("quilt", fixture.Network.Ledger.Read(machine => machine.FindBlobObject(id)!.Attributes!.Find("_walrusBlobType")));
-        StoredQuilt again = await StoredQuilt.StoreAsync(fixture.Http, [("b", [1, 2]), ("a", []), ("c", [3])], query: "?permanent=true");
+        StoredQuilt again =
+            await StoredQuilt.StoreAsync(fixture.Http, [("b", [1, 2]), ("a", []), ("c", [3])], query: "?epochs=2&permanent=true");
         Assert.True(again.Answer.GetProperty("blobStoreResult").TryGetProperty("alreadyCertified", out _));
         Assert.Equal(quilt.Patches, again.Patches);
     }
