@@ -24,7 +24,10 @@ interface Details {
   readonly retryAfter?: number | undefined;
 }
 
-/** A call failed. A bad argument causes a `TypeError` or `RangeError` instead, and a cancelled call throws its signal's reason. */
+/**
+ * A call failed. A bad argument causes a `TypeError` or `RangeError` instead. A cancelled call throws its signal's reason, unless the
+ * outcome of its transaction is unknown.
+ */
 export class WalrusError extends Error {
   override readonly name = 'WalrusError';
   readonly code: WalrusErrorCode;

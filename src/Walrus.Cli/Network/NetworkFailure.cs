@@ -25,7 +25,7 @@ internal static class NetworkFailure
     public static CommandFailedException? Explain(Exception exception) => exception switch
     {
         LedgerApiException { Reason: LedgerApiException.OutcomeUnknown } unknown =>
-            new(unknown.Message, "Look it up there, or check `walrus balance`, before you run the command again."),
+            new(unknown.Message, "`walrus balance` shows the nonce. If you run the command again before you know, you may pay twice."),
         OperationCanceledException { InnerException: LedgerApiException { Reason: LedgerApiException.OutcomeUnknown } unknown } =>
             Explain(unknown),
         WalrusException { MayHavePaid: true } paid when ExplainCause(paid) is { } explained =>

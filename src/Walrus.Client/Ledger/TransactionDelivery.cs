@@ -45,12 +45,18 @@ internal sealed class TransactionDelivery(LedgerClient ledger, SignedTransaction
     }
 
     /// <summary>Creates the error of a sender that gives up while the transaction is in doubt.</summary>
-    public LedgerApiException DescribeDoubt(Exception cause) => new(
-        $"The outcome of transaction {transaction.Digest} is unknown. {cause.Message.TrimEnd('.')}. "
-        + $"It may have taken effect, or may do so until epoch {transaction.Transaction.Expiry} ends. "
-        + $"The dashboard then shows it at /ledger/transactions/{transaction.Digest}.",
-        cause)
-    { Reason = LedgerApiException.OutcomeUnknown };
+    public LedgerApiException DescribeDoubt(Exception cause)
+    {
+        // A refusal says that the transaction has no effect, which is not known.
+        bool isDenial = (cause as LedgerApiException ?? cause.InnerException) is LedgerApiException answer
+            && (IsRefusal(answer) || answer.Reason == Reason.EExpiredTransaction);
+        string message = $"The outcome of transaction {transaction.Digest} is unknown. "
+            + (isDenial ? "" : $"{cause.Message.TrimEnd('.')}. ")
+            + "It may have taken effect, or may still do so. "
+            + $"An unchanged balance, or \"not found\" at /ledger/transactions/{transaction.Digest} in the dashboard, proves nothing until "
+            + $"the account's nonce is above {transaction.Transaction.Nonce} or epoch {transaction.Transaction.Expiry} has ended.";
+        return new LedgerApiException(message, cause) { Reason = LedgerApiException.OutcomeUnknown };
+    }
 
     /// <summary>Adds to a cancellation that the transaction is in doubt.</summary>
     public OperationCanceledException DescribeCancellation(OperationCanceledException cause)
@@ -59,10 +65,14 @@ internal sealed class TransactionDelivery(LedgerClient ledger, SignedTransaction
         return new OperationCanceledException(doubt.Message, doubt, cause.CancellationToken);
     }
 
-    /// <summary>Whether an answer says that this attempt had no effect. The effects of an expired transaction are forgotten.</summary>
+    /// <summary>
+    /// Whether the gateway says that this attempt had no effect. An answer without a reason may come from a proxy that has forwarded the
+    /// request. The effects of an expired transaction are forgotten.
+    /// </summary>
     private static bool IsRefusal(LedgerApiException answer) => answer switch
     {
-        { Reason: Reason.EExpiredTransaction or LedgerApiException.NotAGateway } or { Code: HttpStatusCode.RequestTimeout } => false,
+        { Reason: null or Reason.EExpiredTransaction or LedgerApiException.NotAGateway } => false,
+        { Code: HttpStatusCode.RequestTimeout } => false,
         { Reason: JournalFull } or { Code: >= HttpStatusCode.BadRequest and < HttpStatusCode.InternalServerError } => true,
         _ => false,
     };

@@ -7,7 +7,7 @@ import type { Calendar } from './calendar.ts';
 import { addressOf } from './ids.ts';
 import { findAccount, getInfo } from './queries.ts';
 import { addSalt } from './salt.ts';
-import type { Transaction } from './transaction.ts';
+import type { Transaction, TransactionHeader } from './transaction.ts';
 
 const MAX_EFFECTS_BYTES = 4 << 20;
 const BINARY = { 'Content-Type': 'application/octet-stream', Accept: 'application/octet-stream' };
@@ -39,7 +39,7 @@ export async function signAndSend(
     const header = { networkId, sender, nonce: account.nonce, expiryEpoch: calendar.epoch + 1, maxFee: options.maxFee };
     const signed = await transaction.sign(addSalt(header, fees?.defaultMaxFee), signer);
     try {
-      return { digest: signed.digest, ...(await deliver(network, signed, signal)) };
+      return { digest: signed.digest, ...(await deliver(network, signed, header, signal)) };
     } catch (error) {
       // A trusted gateway says that another process used the nonce. So the transaction is in no block, and can be signed again.
       const isOvertaken = error instanceof WalrusError && error.reason === 'EWrongNonce' && !error.mayHavePaid;
@@ -52,12 +52,14 @@ export async function signAndSend(
 async function deliver(
   { gateway, options }: LedgerConnection,
   { bytes: body, digest }: { bytes: Bytes; digest: Uint8Array },
+  header: TransactionHeader,
   signal: AbortSignal | undefined,
 ): Promise<ReturnType<typeof readOutcome>> {
   // A refusal settles nothing after an unanswered attempt, which may have reached the ledger, or may still do so.
   let isInDoubt = false;
   try {
     return await gateway.retries(signal).run(async () => {
+      signal?.throwIfAborted();
       try {
         const answer = await gateway.send('v1/ledger/transactions', { method: 'POST', headers: BINARY, body, signal });
         const effects = await answer.bytes(MAX_EFFECTS_BYTES);
@@ -68,11 +70,11 @@ async function deliver(
       }
     });
   } catch (error) {
+    if (isInDoubt) throw describeDoubt(formatDigest(digest), header, error);
     if (!(error instanceof WalrusError)) throw error;
-    const failure = isInDoubt ? describeDoubt(formatDigest(digest), error) : error;
     // An untrusted gateway may deny a transaction that it has ordered.
-    failure.mayHavePaid = isInDoubt || (error.reason === 'EWrongNonce' ? !options.trustGateway : options.trustedGenesis !== undefined);
-    throw failure;
+    error.mayHavePaid = error.reason === 'EWrongNonce' ? !options.trustGateway : options.trustedGenesis !== undefined;
+    throw error;
   }
 }
 
@@ -83,17 +85,29 @@ export function formatDigest(digest: Uint8Array): string {
   return '1'.repeat([...digest, 1].findIndex((byte) => byte !== 0)) + text;
 }
 
-/** Whether an answer says that this attempt had no effect. The effects of an expired transaction are forgotten. */
+/**
+ * Whether the gateway says that this attempt had no effect. An answer without a reason may come from a proxy that has forwarded the
+ * request. The effects of an expired transaction are forgotten.
+ */
 function isRefusal(error: unknown): boolean {
-  if (!(error instanceof WalrusError) || error.reason === 'EExpiredTransaction') return false;
+  if (!(error instanceof WalrusError) || !error.reason || error.reason === 'EExpiredTransaction') return false;
   const status = error.status ?? 0;
   return error.reason === 'LEDGER_JOURNAL_FULL' || (status >= 400 && status < 500 && status !== 408);
 }
 
-function describeDoubt(digest: string, cause: WalrusError): WalrusError {
-  const advice = `It may have taken effect, or may still do so. The dashboard then shows it at /ledger/transactions/${digest}.`;
-  const message = `The outcome of transaction ${digest} is unknown. ${cause.message.replace(/\.$/, '')}. ${advice}`;
-  return new WalrusError(cause.code, message, { cause, reason: 'OUTCOME_UNKNOWN' });
+/** The cause is the last attempt's error, or the reason for a cancellation. */
+function describeDoubt(digest: string, { nonce, expiryEpoch }: TransactionHeader, cause: unknown): WalrusError {
+  const known = cause instanceof WalrusError ? cause : undefined;
+  // A refusal says that the transaction has no effect, which is not known.
+  const isDenial = isRefusal(cause) || known?.reason === 'EExpiredTransaction';
+  const problem = isDenial || !(cause instanceof Error) ? '' : `${cause.message.replace(/\.$/, '')}. `;
+  const message =
+    `The outcome of transaction ${digest} is unknown. ${problem}It may have taken effect, or may still do so. ` +
+    `An unchanged balance, or "not found" at /ledger/transactions/${digest} in the dashboard, proves nothing until ` +
+    `the account's nonce is above ${nonce} or epoch ${expiryEpoch} has ended.`;
+  const doubt = new WalrusError(known?.code ?? 'Unavailable', message, { cause, reason: 'OUTCOME_UNKNOWN' });
+  doubt.mayHavePaid = true;
+  return doubt;
 }
 
 function readOutcome(effects: Uint8Array, digest: Uint8Array): { height: number; reason: string | undefined } {

@@ -69,6 +69,29 @@ function transactionTests(server: TestServer): void {
     assert.deepEqual([error.reason, error.mayHavePaid, (await account.listStakes()).length], ['OUTCOME_UNKNOWN', true, 1]);
   });
 
+  test('an error page of a proxy is not taken for a refusal', async () => {
+    const forbidding = async (url: URL, request: RequestInit) => {
+      const response = await fetch(url, request);
+      if (request.method !== 'POST') return response;
+      await response.bytes();
+      return new Response('<html>Forbidden</html>', { status: 403 });
+    };
+    const { account } = await server.owner({ fetch: forbidding });
+    const error = await failure(account.stake('node-1', WAL), 'Refused', /proves nothing until the account's nonce is above 0 or epoch/);
+    assert.deepEqual([error.reason, error.mayHavePaid], ['OUTCOME_UNKNOWN', true]);
+  });
+
+  test('a call that is cancelled after it has sent its transaction has an unknown outcome', async () => {
+    const caller = new AbortController();
+    const cancelling = async (url: URL, request: RequestInit) => {
+      if (request.method === 'POST') caller.abort();
+      return fetch(url, request);
+    };
+    const { account } = await server.owner({ fetch: cancelling });
+    const error = await failure(account.stake('node-1', WAL, { signal: caller.signal }), 'Unavailable', /transaction \w{32,44} is unknown/);
+    assert.deepEqual([error.reason, error.mayHavePaid, error.cause], ['OUTCOME_UNKNOWN', true, caller.signal.reason]);
+  });
+
   test("the wallet's equal quotes are two transactions", async () => {
     const { account } = await server.owner();
     const [first, second] = [await quoteStake(server, account.address, '1'), await quoteStake(server, account.address, '1')];

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using Walrus.Cli.Tests.Support;
+using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Transactions;
 
@@ -45,19 +46,35 @@ public sealed class TransactionOutcomeTests(LiveNetwork network)
         Assert.Equal(Wal, await GetReceivedAsync());
     }
 
-    [Theory, Scenario]
-    [InlineData(HttpStatusCode.GatewayTimeout)]
-    [InlineData(HttpStatusCode.Forbidden)]
-    public async Task An_outcome_that_stays_unknown_is_reported_with_its_digest(HttpStatusCode later)
+    [Fact]
+    public async Task An_error_page_of_a_proxy_is_not_taken_for_a_refusal()
     {
         using TransactionProxy proxy = new(
             await network.CreateHandlerAsync(),
-            (number, forward) => number == 1 ? LoseAnswerAsync(forward) : Task.FromResult(new HttpResponseMessage(later)));
+            static (number, forward) => number == 1 ? LoseAnswerAsync(forward, HttpStatusCode.Forbidden) : forward());
+
+        (await proxy.RunAsync(await PrepareTransferAsync())).AssertDone();
+
+        Assert.Equal(Wal, await GetReceivedAsync());
+    }
+
+    [Theory, Scenario]
+    [InlineData(HttpStatusCode.GatewayTimeout)]
+    [InlineData(HttpStatusCode.BadRequest)]
+    public async Task An_outcome_that_stays_unknown_is_reported_with_its_digest(HttpStatusCode later)
+    {
+        byte[] body = later == HttpStatusCode.BadRequest
+            ? new ErrorEnvelope(ErrorStatus.FailedPrecondition, "EWrongNonce", ErrorDomains.Ledger, "it has no effect").ToJsonUtf8()
+            : [];
+        using TransactionProxy proxy = new(await network.CreateHandlerAsync(), (number, forward) => number == 1
+            ? LoseAnswerAsync(forward)
+            : Task.FromResult(new HttpResponseMessage(later) { Content = new ByteArrayContent(body) }));
 
         CliRun run = await proxy.RunAsync(await PrepareTransferAsync());
 
         TransactionDigest digest = Assert.Single(proxy.Sent.Select(static sent => sent.Digest).Distinct());
-        run.AssertFails(1, $"The outcome of transaction {digest} is unknown", $"/ledger/transactions/{digest}");
+        run.AssertFails(1, $"The outcome of transaction {digest} is unknown", $"/ledger/transactions/{digest}", "nonce is above 0");
+        Assert.DoesNotContain("no effect", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("Nothing was spent", run.Error, StringComparison.Ordinal);
         Assert.Equal(Wal, await GetReceivedAsync());
     }
@@ -73,10 +90,11 @@ public sealed class TransactionOutcomeTests(LiveNetwork network)
         Assert.DoesNotContain("Nothing was spent", run.Error, StringComparison.Ordinal);
     }
 
-    private static async Task<HttpResponseMessage> LoseAnswerAsync(Func<Task<HttpResponseMessage>> forward)
+    private static async Task<HttpResponseMessage> LoseAnswerAsync(
+        Func<Task<HttpResponseMessage>> forward, HttpStatusCode status = HttpStatusCode.GatewayTimeout)
     {
         (await forward()).Dispose();
-        return new HttpResponseMessage(HttpStatusCode.GatewayTimeout);
+        return new HttpResponseMessage(status) { Content = new StringContent("<html>Error</html>", null, "text/html") };
     }
 
     private async Task<string[]> PrepareTransferAsync() =>

@@ -23,7 +23,7 @@ public sealed class WalCommandTests(LiveNetwork network) : IDisposable
             "Sent: 2.5 WAL", (await network.RunAsync("send-wal", "--to", address, "--amount", "2.5", "--wallet", rich)).Out.Trim());
         Assert.Equal("Received: 1 WAL", (await network.RunAsync("get-wal", "--wallet", wallet)).Out.Trim());
         Assert.Equal(3_500_000_000, await BalanceAsync(wallet));
-        Assert.Equal($"address  {address}\nbalance  3.5 WAL\n", (await network.RunAsync("balance", "--wallet", wallet)).Out);
+        Assert.Equal($"address  {address}\nbalance  3.5 WAL\nnonce    0\n", (await network.RunAsync("balance", "--wallet", wallet)).Out);
         (await network.RunAsync("send-wal", "--to", address, "--amount", "8", "--wallet", rich))
             .AssertFails(1, "does not have enough WAL", "Nothing was spent");
     }
