@@ -121,7 +121,7 @@ public sealed partial class WalrusAccountClient
     internal async Task SubmitAllAsync<T>(
         IEnumerable<T> items, Action<TransactionBuilder, T> add, int commandsPerItem, CancellationToken cancellationToken)
     {
-        foreach ((int index, T[] some) in items.Chunk(TransactionLimits.MaxCommands / commandsPerItem).Index())
+        foreach ((int index, T[] some) in items.Chunk(TransactionSalt.MaxSaltedCommands / commandsPerItem).Index())
         {
             TransactionBuilder commands = new();
             Array.ForEach(some, item => add(commands, item));

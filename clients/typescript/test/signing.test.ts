@@ -59,6 +59,14 @@ test('a salt is one more command, or a slightly lower highest fee where that has
   assert.ok(first.salt === undefined && first.maxFee && first.maxFee <= 10n ** 18n && first.maxFee > 99n * 10n ** 16n);
 });
 
+test('an extension with a low highest fee gets no command that would take it out of the renewal lane', () => {
+  const [transaction, stingy] = [new Transaction(), { ...header, maxFee: 500n }];
+  transaction.extendBlob(object, 1);
+  assert.deepEqual(transaction.toBytes(addSalt(stingy, 10n ** 10n)), transaction.toBytes(stingy));
+  transaction.deleteBlob(object);
+  assert.notDeepEqual(transaction.toBytes(addSalt(stingy, 10n ** 10n)), transaction.toBytes(stingy));
+});
+
 test('a number that does not fit its field is refused', () => {
   assert.throws(() => new Transaction().extendBlob(object, 2 ** 32), RangeError);
   assert.throws(() => new Transaction().fundSharedBlob(object, -1n), RangeError);

@@ -14,6 +14,9 @@ namespace Walrus.Client.Ledger;
 /// </summary>
 internal static class TransactionSalt
 {
+    /// <summary>The most commands that leave room for the salt.</summary>
+    public const int MaxSaltedCommands = TransactionLimits.MaxCommands - 1;
+
     private const int RandomBytes = 16;
     private const ulong LeastVariedFee = 1_000_000;
 
@@ -24,7 +27,10 @@ internal static class TransactionSalt
         // Varying the highest fee keeps a renewal in its lane, which one more command would not.
         if (info.Fees is { } fees && (plain.MaxFee ?? fees.DefaultMaxFee.Value) is >= LeastVariedFee and var limit)
             return Sign(plain.Commands, limit - BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) % (limit / 100));
-        bool takesSalt = plain.Commands.Length < TransactionLimits.MaxCommands && !Duties.MayBeOne(plain);
+        // A lower limit may be exactly the fee, so it cannot be varied.
+        bool mayBeRenewal = info.Fees is not null && plain.Commands.All(
+            static command => command is ExtendBlob or ExtendPool or ExtendSharedBlob or RenewBlob or RenewSharedBlob);
+        bool takesSalt = plain.Commands.Length <= MaxSaltedCommands && !mayBeRenewal && !Duties.MayBeOne(plain);
         return takesSalt ? Sign(plain.Commands.Add(CreateCommand()), plain.MaxFee) : account.Sign(plain);
 
         SignedTransaction Sign(IEnumerable<Command> all, ulong? maxFee) =>

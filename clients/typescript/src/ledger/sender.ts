@@ -49,7 +49,8 @@ export class Sender {
     add: (transaction: Transaction, item: T) => void,
     signal: AbortSignal | undefined,
   ): Promise<void> {
-    for (const [index, batch] of batches(items, Math.floor(MAX_COMMANDS / commandsEach)).entries()) {
+    // One command is left for the salt.
+    for (const [index, batch] of batches(items, Math.floor((MAX_COMMANDS - 1) / commandsEach)).entries()) {
       const transaction = new Transaction();
       for (const item of batch) add(transaction, item);
       try {

@@ -23,6 +23,7 @@ export class Transaction {
   readonly #commands = new BcsWriter();
   #count = 0;
   #created = 0;
+  #extensions = 0;
 
   reserveSpace(size: number, epochs: number): number {
     this.#add(10).u64(size).u32(epochs);
@@ -36,6 +37,7 @@ export class Transaction {
 
   extendBlob(blob: ObjectArgument, epochs: number): void {
     this.#add(22, blob).u32(epochs);
+    this.#extensions++;
   }
 
   deleteBlob(blob: ObjectArgument): void {
@@ -77,7 +79,9 @@ export class Transaction {
   }
 
   toBytes({ networkId, sender, nonce, expiryEpoch, maxFee, salt }: TransactionHeader): Bytes {
-    const isSalted = salt !== undefined && this.#count < MAX_COMMANDS;
+    // Only a network with fees takes a highest fee. There, one more command would take a renewal out of its lane.
+    const mayBeRenewal = maxFee !== undefined && this.#extensions === this.#count;
+    const isSalted = salt !== undefined && this.#count < MAX_COMMANDS && !mayBeRenewal;
     const writer = new BcsWriter().u8(maxFee === undefined ? 1 : 2);
     writer.objectId(networkId).objectId(sender).u64(nonce).u32(expiryEpoch);
     writer.uleb(this.#count + Number(isSalted)).fixed(this.#commands.toBytes());

@@ -1,4 +1,5 @@
 using System.Net;
+using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Packages.Tests;
@@ -46,6 +47,25 @@ public sealed class AccountTransactionTests(NetworkFixture fixture) : NetworkTes
         Assert.True(failure.MayHavePaid);
         Assert.StartsWith($"The outcome of transaction {sent!.Digest} is unknown", failure.Message, StringComparison.Ordinal);
         Assert.Single(await walrus.Account.ListStakesAsync());
+    }
+
+    [Fact]
+    public async Task A_batch_leaves_room_for_its_salt()
+    {
+        using WalrusAccount account = await Network.CreateAccountAsync();
+        List<int> sizes = [];
+        using WalrusClient walrus = Intercept(Options(false) with { Account = account }, async (request, forward) =>
+        {
+            if (Asks(request, "/transactions"))
+                sizes.Add(SignedTransaction.FromBytes(await request.Content!.ReadAsByteArrayAsync()).Transaction.Commands.Length);
+            return await forward();
+        });
+
+        await walrus.Account.SubmitAllAsync(
+            Enumerable.Repeat(new TransferWal(account.Address, 1), 64), static (all, transfer) => all.Add(transfer), 1,
+            TestContext.Current.CancellationToken);
+
+        Assert.Equal([64, 2], sizes);
     }
 
     [Fact]

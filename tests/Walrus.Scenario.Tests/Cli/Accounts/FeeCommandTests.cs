@@ -3,6 +3,7 @@ using Walrus.Cli.Tests.Support;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Transactions;
 using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Accounts;
@@ -45,7 +46,7 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
         (await live.RunAsync([.. extend, "99"])).AssertFails(1, "(EInvalidEpochsAhead)", "Only the fee of 14 FROST was spent");
 
         await CheckTwinsAsync(live, ObjectId.Parse(id), [.. extend, "1"]);
-        await CheckTwinsAsync(live, ObjectId.Parse(id), [.. extend, "1", "--max-fee", "0.00000005"]);
+        await CheckRenewalLaneAsync(live, [.. extend, "1", "--max-fee", "0.00000005"]);
         await CheckClientAsync(network);
         await network.Clock.AdvanceEpochsAsync(1);
         await network.AssertConservedAsync();
@@ -88,6 +89,18 @@ public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
         await TransactionProxy.RunWithTwinAsync(live, extend);
 
         Assert.Equal(end.Plus(2), network.Ledger.Read(machine => machine.FindBlobObject(blob)!.End));
+    }
+
+    /// <summary>An extension with any other command is no renewal.</summary>
+    private static async Task CheckRenewalLaneAsync(LiveNetwork live, string[] extend)
+    {
+        using TransactionProxy proxy = new(await live.CreateHandlerAsync(), static (_, forward) => forward());
+
+        (await proxy.RunAsync(extend)).AssertDone();
+
+        Transaction sent = Assert.Single(proxy.Sent).Transaction;
+        Assert.Single(sent.Commands);
+        Assert.Equal(50UL, sent.MaxFee);
     }
 
     private static async Task CheckClientAsync(WalrusNetwork network)
