@@ -3,7 +3,6 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Client.Storing;
-using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
@@ -95,7 +94,6 @@ public sealed partial class WalrusAccountClient
         await _account.NonceLock.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            Backoff backoff = TransactionDelivery.CreateNonceBackoff();
             for (int attempt = 1; ; attempt++)
             {
                 try
@@ -104,10 +102,10 @@ public sealed partial class WalrusAccountClient
                 }
                 catch (WalrusException ex)
                     when (ex is { MayHavePaid: false, InnerException: LedgerApiException { Reason: Reason.EWrongNonce } }
-                        && attempt < _gateway.Options.MaxAttempts)
+                        && attempt < TransactionDelivery.MaxSignings)
                 {
                     // Another process used the nonce, so the transaction was not included in a block and can be signed again.
-                    await backoff.PauseAsync(cancellationToken).ConfigureAwait(false);
+                    await TransactionDelivery.PauseAfterSigningAsync(attempt, cancellationToken).ConfigureAwait(false);
                 }
             }
         }

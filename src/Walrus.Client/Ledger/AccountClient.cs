@@ -11,7 +11,7 @@ namespace Walrus.Client.Ledger;
 /// <param name="account">The account. The caller disposes it.</param>
 public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
 {
-    private const int MaxSignings = 16, MaxSends = 6;
+    private const int MaxSends = 6;
 
     /// <summary>Signs and submits a transaction with these commands. If an answer is lost, it sends the same bytes again.</summary>
     /// <exception cref="TransactionAbortedException">The ledger aborted the transaction.</exception>
@@ -21,7 +21,6 @@ public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
     public async Task<TransactionEffects> SubmitAsync(TransactionBuilder commands, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(commands);
-        Backoff backoff = TransactionDelivery.CreateNonceBackoff();
         for (int attempt = 1; ; attempt++)
         {
             LedgerInfo info = await ledger.GetInfoAsync(cancellation).ConfigureAwait(false);
@@ -39,10 +38,10 @@ public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
             {
                 throw delivery.DescribeCancellation(ex);
             }
-            catch (LedgerApiException ex) when (ex.Reason == Reason.EWrongNonce && attempt < MaxSignings)
+            catch (LedgerApiException ex) when (ex.Reason == Reason.EWrongNonce && attempt < TransactionDelivery.MaxSignings)
             {
                 // Another transaction used the nonce. This one was not included in a block, so signing it again cannot spend twice.
-                await backoff.PauseAsync(cancellation).ConfigureAwait(false);
+                await TransactionDelivery.PauseAfterSigningAsync(attempt, cancellation).ConfigureAwait(false);
             }
         }
     }

@@ -1,5 +1,5 @@
 using System.Net;
-using Walrus.Client.Work;
+using System.Security.Cryptography;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
 
@@ -11,6 +11,9 @@ namespace Walrus.Client.Ledger;
 /// </summary>
 internal sealed class TransactionDelivery(LedgerClient ledger, SignedTransaction transaction)
 {
+    /// <summary>How often a sender signs the same commands while other transactions take its nonce.</summary>
+    public const int MaxSignings = 16;
+
     private const string JournalFull = "LEDGER_JOURNAL_FULL";
 
     /// <summary>Learns of each transaction that succeeds in this flow of control, whichever client has sent it.</summary>
@@ -19,8 +22,12 @@ internal sealed class TransactionDelivery(LedgerClient ledger, SignedTransaction
     /// <summary>Whether the ledger may have applied the transaction without this client having its effects.</summary>
     public bool IsInDoubt { get; private set; }
 
-    /// <summary>Creates the pauses after which a sender signs again if another transaction has taken its nonce.</summary>
-    public static Backoff CreateNonceBackoff() => new(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(500), TimeProvider.System);
+    /// <summary>Waits after another transaction has taken the nonce. The pause is random, so that the losers do not meet again.</summary>
+    public static Task PauseAfterSigningAsync(int signings, CancellationToken cancellationToken)
+    {
+        int longestMs = Math.Min(20 << signings, 500);
+        return Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(longestMs)), TimeProvider.System, cancellationToken);
+    }
 
     /// <summary>Makes one attempt.</summary>
     /// <exception cref="TransactionAbortedException">The ledger aborted the transaction.</exception>

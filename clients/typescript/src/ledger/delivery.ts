@@ -2,6 +2,7 @@ import { BcsReader } from '../encoding/bcs-reader.ts';
 import type { Bytes } from '../encoding/bytes.ts';
 import { demand, parsing, WalrusError } from '../errors.ts';
 import type { Gateway } from '../gateway/gateway.ts';
+import { sleep } from '../gateway/retries.ts';
 import type { Signer, WalrusClientOptions } from '../options.ts';
 import type { Calendar } from './calendar.ts';
 import { addressOf } from './ids.ts';
@@ -9,6 +10,7 @@ import { findAccount, getInfo } from './queries.ts';
 import { addSalt } from './salt.ts';
 import type { Transaction, TransactionHeader } from './transaction.ts';
 
+const MAX_SIGNINGS = 16;
 const MAX_EFFECTS_BYTES = 4 << 20;
 const BINARY = { 'Content-Type': 'application/octet-stream', Accept: 'application/octet-stream' };
 const BASE58 = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
@@ -43,8 +45,10 @@ export async function signAndSend(
     } catch (error) {
       // A trusted gateway says that another process used the nonce. So the transaction is in no block, and can be signed again.
       const isOvertaken = error instanceof WalrusError && error.reason === 'EWrongNonce' && !error.mayHavePaid;
-      if (!isOvertaken || attempt >= gateway.maxAttempts) throw error;
+      if (!isOvertaken || attempt >= MAX_SIGNINGS) throw error;
     }
+    // The pause is random, so that the losers do not meet again.
+    await sleep(Math.random() * Math.min(20 << attempt, 500), signal);
   }
 }
 

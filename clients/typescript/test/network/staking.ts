@@ -52,11 +52,11 @@ function transactionTests(server: TestServer): void {
     const twin = await server.owner({ account: WalrusAccount.parse(key.export()) });
     let posts = 0;
     const overtaken = async (url: URL, request: RequestInit) => {
-      if (request.method === 'POST' && posts++ === 0) await twin.account.stake('node-1', WAL);
+      if (request.method === 'POST' && posts++ < 5) await twin.account.stake('node-1', WAL);
       return fetch(url, request);
     };
     await server.client({ account: key, fetch: overtaken, trustGateway: true }).account.stake('node-1', WAL);
-    assert.equal((await twin.account.listStakes()).length, 2);
+    assert.equal((await twin.account.listStakes()).length, 6);
   });
 
   test('a transaction whose answers are all lost has an unknown outcome', async () => {

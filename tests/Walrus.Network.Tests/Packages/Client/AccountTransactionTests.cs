@@ -15,17 +15,18 @@ public sealed class AccountTransactionTests(NetworkFixture fixture) : NetworkTes
         using WalrusAccount first = WalrusAccount.FromSeed(seed), second = WalrusAccount.FromSeed(seed);
         await Network.Holder.PayAsync(first.Address, 10 * Wal);
         using WalrusClient twin = Network.CreateClient(new() { Account = second });
+        const int Overtaken = 5;
         int sent = 0;
         using WalrusClient walrus = Intercept(Options(false) with { Account = first }, async (request, forward) =>
         {
-            if (Asks(request, "/transactions") && sent++ == 0)
+            if (Asks(request, "/transactions") && sent++ < Overtaken)
                 await twin.Account.StakeAsync("node-1", Wal);
             return await forward();
         });
 
         await walrus.Account.StakeAsync("node-1", Wal);
 
-        Assert.Equal(2, (await walrus.Account.ListStakesAsync()).Count);
+        Assert.Equal(Overtaken + 1, (await walrus.Account.ListStakesAsync()).Count);
     }
 
     [Fact]
