@@ -68,9 +68,6 @@ public sealed partial class WalrusAccountClient
     {
         LedgerClient ledger = _gateway.Ledger;
         await RequireBalanceAsync(amount, cancellationToken).ConfigureAwait(false);
-        if (await _gateway.RequestAsync(limit => ledger.ExplainLockOutAsync(Address, amount, limit), cancellationToken)
-            .ConfigureAwait(false) is { } lockOut)
-            throw new WalrusException(WalrusError.Refused, lockOut);
         string[] warnings =
             await _gateway.RequestAsync(limit => ledger.GetWarningsAsync([node], limit), cancellationToken).ConfigureAwait(false);
         Array.ForEach(warnings, _gateway.Warn);

@@ -216,6 +216,7 @@ public sealed partial class WalrusAccountClient
                 WalrusError.Refused, $"Account {Address} has no WAL. On a development network, `walrus get-wal` supplies some.");
         SignedTransaction transaction =
             commands.SignWithSalt(_verified?.Id ?? new NetworkId(info.NetworkId), _account.Key, account.Nonce, info);
+        await _gateway.RequestAsync(RequireReserveAsync, cancellationToken).ConfigureAwait(false);
         TransactionDelivery delivery = new(_gateway.Ledger, transaction);
         try
         {
@@ -236,6 +237,12 @@ public sealed partial class WalrusAccountClient
             // An untrusted gateway may claim that a transaction was rejected even though it submitted it.
             exception.MayHavePaid = _verified is not null || exception.InnerException is TransactionAbortedException { Fee: > 0 };
             throw;
+        }
+
+        async Task<bool> RequireReserveAsync(CancellationToken limit)
+        {
+            await _gateway.Ledger.RequireReserveAsync(transaction.Transaction, account, info, limit).ConfigureAwait(false);
+            return true;
         }
     }
 

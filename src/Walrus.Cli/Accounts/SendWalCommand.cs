@@ -2,7 +2,6 @@ using System.CommandLine;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
-using Walrus.Client.Ledger;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
@@ -25,18 +24,9 @@ internal static class SendWalCommand
             {
                 ulong frost = parsed.Frost(amount)!.Value;
                 Address to = await session.RequireRecipientAsync(parsed.GetValue(recipient)!, cancellationToken);
-                await RequireReserveAsync(session, frost, cancellationToken);
                 await session.SubmitAsync([new TransferWal(to, frost)], cancellationToken);
                 return new Report(output => output.WriteLine($"Sent: {HumanText.Wal(frost)}"), json =>
                     new FieldReport().Add("amount", (long)frost).WriteJson(json));
             });
-    }
-
-    private static async Task RequireReserveAsync(AccountSession session, ulong frost, CancellationToken cancellationToken)
-    {
-        (LedgerClient ledger, Address holder) = (session.Gateway.Ledger, session.Account.Address);
-        if (await ledger.ExplainLockOutAsync(holder, frost, cancellationToken) is { } lockOut
-            && await ledger.ListStakesAsync(holder, before: null, cancellationToken).AnyAsync(cancellationToken))
-            throw new CommandFailedException(lockOut, "Nothing was spent. Send less, or withdraw the stakes first.");
     }
 }

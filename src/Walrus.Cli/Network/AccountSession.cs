@@ -9,9 +9,9 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Cli.Network;
 
 /// <summary>An account's connection to a gateway for the duration of one command.</summary>
-internal sealed class AccountSession(Gateway gateway, Ed25519Account account, ulong? maxFee = null)
+internal sealed class AccountSession(Gateway gateway, Ed25519Account account, ulong? maxFee = null, bool keepsReserve = false)
 {
-    private readonly AccountClient _client = new(gateway.Ledger, account);
+    private readonly AccountClient _client = new(gateway.Ledger, account) { KeepsReserve = keepsReserve };
 
     public Gateway Gateway => gateway;
 

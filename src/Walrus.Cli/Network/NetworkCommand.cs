@@ -36,7 +36,7 @@ internal static class NetworkCommand
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             using Ed25519Account account = AccountKey.Load(parsed, wallet);
-            return await work(new AccountSession(gateway, account, parsed.Frost(maxFee)), parsed, cancellationToken);
+            return await work(new AccountSession(gateway, account, parsed.Frost(maxFee), keepsReserve: true), parsed, cancellationToken);
         });
     }
 }

@@ -73,6 +73,7 @@ internal static class NetworkFailure
         LedgerApiException { Reason: { } reason } refused => LedgerFailure.Find(reason)
             ?? new($"{refused.Message} ({reason})", "Check the options of the command, or try again later."),
         LedgerApiException refused => new(refused.Message, "Check the options of the command, or try again later."),
+        LockOutException lockOut => new(lockOut.Message, "Nothing was spent. Choose a smaller amount, or add WAL to the account."),
         TransactionAbortedException refused => LedgerFailure.Explain(refused),
         StoreRefusedException refused => StoreRefusal.Explain(refused),
         StoreInterruptedException broken =>

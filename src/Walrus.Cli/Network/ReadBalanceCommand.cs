@@ -61,7 +61,7 @@ internal static class ReadBalanceCommand
             using Gateway gateway = new(parsed.Gateway(url), console.Network);
             ulong frost = amount is null ? 0 : parsed.Frost(amount) ?? 0;
             console.Write(
-                await work(new ReadChannelClient(gateway.Http, account), frost, cancellationToken), parsed.WantsJson());
+                await work(new ReadChannelClient(gateway.Http, account, keepsReserve: true), frost, cancellationToken), parsed.WantsJson());
         }));
         return command;
     }

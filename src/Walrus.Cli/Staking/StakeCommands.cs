@@ -99,15 +99,12 @@ internal static class StakeCommands
             });
     }
 
-    /// <summary>Refuses stakes that could not be withdrawn, and shows their nodes' warnings. At a terminal, those need an answer.</summary>
+    /// <summary>Shows the warnings of the stakes' nodes. At a terminal, those need an answer.</summary>
     private static async Task CheckAsync(
         AccountSession session, List<(ObjectId Node, ulong Amount)> stakes, CommandConsole console, bool asks,
         CancellationToken cancellationToken)
     {
         LedgerClient ledger = session.Gateway.Ledger;
-        UInt128 total = stakes.Aggregate(UInt128.Zero, static (sum, stake) => sum + stake.Amount);
-        if (await ledger.ExplainLockOutAsync(session.Account.Address, total, cancellationToken) is { } lockOut)
-            throw new CommandFailedException(lockOut, "Nothing was spent. Stake less, or add WAL to the account.");
         string[] warnings = await ledger.GetWarningsAsync([.. stakes.Select(static stake => stake.Node)], cancellationToken);
         Array.ForEach(warnings, warning => console.Error.WriteLine($"Warning: {warning}"));
         if (warnings.Length > 0 && asks && console.ReadAnswer is not null && !console.Ask("Stake anyway?"))

@@ -13,6 +13,9 @@ public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
 {
     private const int MaxSends = 6;
 
+    /// <summary>Whether to throw a <see cref="LockOutException"/> instead of spending what the account needs for withdrawals.</summary>
+    internal bool KeepsReserve { get; init; }
+
     /// <summary>Signs and submits a transaction with these commands. If an answer is lost, it sends the same bytes again.</summary>
     /// <exception cref="TransactionAbortedException">The ledger aborted the transaction.</exception>
     /// <exception cref="LedgerApiException">
@@ -24,8 +27,12 @@ public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
         for (int attempt = 1; ; attempt++)
         {
             LedgerInfo info = await ledger.GetInfoAsync(cancellation).ConfigureAwait(false);
-            ulong nonce = (await ledger.GetAccountAsync(account.Address, limit: 1, cancellation: cancellation).ConfigureAwait(false)).Nonce;
-            TransactionDelivery delivery = new(ledger, commands.SignWithSalt(new NetworkId(info.NetworkId), account, nonce, info));
+            LedgerAccount sender =
+                await ledger.GetAccountAsync(account.Address, limit: 1, cancellation: cancellation).ConfigureAwait(false);
+            SignedTransaction signed = commands.SignWithSalt(new NetworkId(info.NetworkId), account, sender.Nonce, info);
+            if (KeepsReserve)
+                await ledger.RequireReserveAsync(signed.Transaction, sender, info, cancellation).ConfigureAwait(false);
+            TransactionDelivery delivery = new(ledger, signed);
             try
             {
                 return await DeliverAsync(delivery, cancellation).ConfigureAwait(false);

@@ -19,11 +19,13 @@ public sealed class ReadChannelClient
     /// Creates a client for <paramref name="reader"/> and the gateway at the base address of <paramref name="http"/>. The caller disposes
     /// both.
     /// </summary>
-    public ReadChannelClient(HttpClient http, Ed25519Account reader)
+    public ReadChannelClient(HttpClient http, Ed25519Account reader) : this(http, reader, keepsReserve: false) { }
+
+    internal ReadChannelClient(HttpClient http, Ed25519Account reader, bool keepsReserve)
     {
         ArgumentNullException.ThrowIfNull(reader);
         _ledger = new LedgerClient(http);
-        _account = new AccountClient(_ledger, reader);
+        _account = new AccountClient(_ledger, reader) { KeepsReserve = keepsReserve };
         _reader = reader.Address;
     }
 

@@ -211,7 +211,7 @@ internal sealed class GatewayConnection(HttpClient http, WalrusClientOptions opt
         LedgerApiException { Code: { } code } => ErrorOf(code),
         LedgerApiException { InnerException: ProtocolException } => WalrusError.VerificationFailed,
         TransactionAbortedException or BlobRefusedException or VoucherRefusedException => WalrusError.Refused,
-        CollectionTooLargeException => WalrusError.Refused,
+        CollectionTooLargeException or LockOutException => WalrusError.Refused,
         ReadTooDearException => WalrusError.PaymentRequired,
         Core.Quilts.InvalidQuiltException => WalrusError.NotFound,
         StaleProofException => WalrusError.StaleState,

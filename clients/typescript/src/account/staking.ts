@@ -7,12 +7,10 @@ import {
   getStakes,
   getWarnings,
   mayVoteOn,
-  reserveOf,
   type WalrusProposal,
   type WalrusStake,
 } from '../ledger/holders.ts';
 import { deriveObjectId } from '../ledger/ids.ts';
-import { getInfo } from '../ledger/queries.ts';
 import { Transaction } from '../ledger/transaction.ts';
 import type { Network } from '../network.ts';
 
@@ -25,12 +23,6 @@ export async function stake(network: Network, node: string, amount: bigint, sign
     ? requireObjectId(node)
     : (await getNodes(network.gateway, signal)).find(({ name }) => name === node)?.id;
   if (id === undefined) throw new WalrusError('NotFound', `There is no storage node ${JSON.stringify(node)}.`);
-  const balance = await network.requireSender().getBalance(signal);
-  const reserve = reserveOf((await getInfo(network.gateway, signal)).fees);
-  if (amount + reserve > balance) {
-    const message = `The account has ${balance} FROST, and must keep ${reserve} FROST to be able to withdraw its stakes.`;
-    throw new WalrusError('Refused', message, { reason: 'EInsufficientBalance' });
-  }
   for (const warning of await getWarnings(network.gateway, id, signal)) network.warn(warning);
   const transaction = new Transaction();
   const created = transaction.stake(id, amount);

@@ -24,6 +24,12 @@ export class Transaction {
   #count = 0;
   #created = 0;
   #extensions = 0;
+  #staked = 0n;
+
+  /** The FROST that its commands stake. */
+  get staked(): bigint {
+    return this.#staked;
+  }
 
   reserveSpace(size: number, epochs: number): number {
     this.#add(10).u64(size).u32(epochs);
@@ -63,6 +69,7 @@ export class Transaction {
 
   stake(node: string, amount: bigint): number {
     this.#add(90, node).u64(amount);
+    this.#staked += amount;
     return this.#created++;
   }
 

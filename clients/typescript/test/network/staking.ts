@@ -108,6 +108,18 @@ function checkTests(server: TestServer): void {
     assert.equal(await account.getBalance(), 1000n * WAL);
   });
 
+  test('a stake that is overtaken still leaves enough to withdraw', async () => {
+    const key = WalrusAccount.generate();
+    const twin = await server.owner({ account: WalrusAccount.parse(key.export()) });
+    const overtaken = async (url: URL, request: RequestInit) => {
+      if (request.method === 'POST') await twin.account.stake('node-1', 500n * WAL);
+      return fetch(url, request);
+    };
+    const { account } = server.client({ account: key, fetch: overtaken, trustGateway: true });
+    await failure(account.stake('node-1', 500n * WAL), 'Refused', /must keep 1000000 FROST/);
+    assert.equal(await account.getBalance(), 500n * WAL);
+  });
+
   test("a node's warnings come before the stake", async () => {
     await server.run('node', 'set-commission', 'node-2', '100', '--keys', server.keys);
     await server.advanceEpochs(2);

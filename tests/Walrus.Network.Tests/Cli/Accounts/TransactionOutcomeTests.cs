@@ -34,6 +34,21 @@ public sealed class TransactionOutcomeTests(LiveNetwork network)
     }
 
     [Fact]
+    public async Task Stakes_at_once_leave_enough_to_withdraw_them()
+    {
+        string[] stake = ["stake", "--node", "node-1", "--amount", "1", "--wallet", await network.CreateWalletAsync(wal: 2)];
+        using TransactionProxy proxy = new(await network.CreateHandlerAsync(), async (_, forward) =>
+        {
+            Assert.Equal(0, (await network.RunAsync(stake)).ExitCode);
+            return await forward();
+        });
+
+        (await proxy.RunAsync(stake)).AssertFails(1, "must keep 0.001 WAL", "Nothing was spent");
+
+        Assert.Single(proxy.Sent);
+    }
+
+    [Fact]
     public async Task A_lost_answer_is_fetched_with_the_same_bytes()
     {
         using TransactionProxy proxy = new(

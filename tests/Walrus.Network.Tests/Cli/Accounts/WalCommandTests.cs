@@ -59,6 +59,9 @@ public sealed class WalCommandTests(LiveNetwork network) : IDisposable
             .Json()[0].GetProperty("id").GetString()!;
 
         (await network.RunAsync([.. send, "2"])).AssertFails(1, "must keep 0.001 WAL", "at most 1.999 WAL");
+        string[][] others = [["fund-subsidy"], ["read-balance", "deposit"], ["fund-shared-blob", "--shared-blob-obj-id", stake]];
+        foreach (string[] other in others)
+            (await network.RunAsync([.. other, "--amount", "2", "--wallet", wallet])).AssertFails(1, "must keep 0.001 WAL");
         (await network.RunAsync("withdraw-stake", stake, "--wallet", wallet)).AssertDone();
         (await network.RunAsync([.. send, "3"])).AssertDone();
 

@@ -70,6 +70,25 @@ public sealed class AccountTransactionTests(NetworkFixture fixture) : NetworkTes
     }
 
     [Fact]
+    public async Task A_stake_that_is_overtaken_still_leaves_enough_to_withdraw()
+    {
+        byte[] seed = NewBytes(32);
+        using WalrusAccount first = WalrusAccount.FromSeed(seed), second = WalrusAccount.FromSeed(seed);
+        await Network.Holder.PayAsync(first.Address, 2 * Wal);
+        using WalrusClient twin = Network.CreateClient(new() { Account = second });
+        using WalrusClient walrus = Intercept(Options(false) with { Account = first }, async (request, forward) =>
+        {
+            if (Asks(request, "/transactions"))
+                await twin.Account.StakeAsync("node-1", Wal);
+            return await forward();
+        });
+
+        Assert.False((await FailsAsync(WalrusError.Refused, walrus.Account.StakeAsync("node-1", Wal))).MayHavePaid);
+
+        Assert.Equal(Wal, await walrus.Account.GetBalanceAsync());
+    }
+
+    [Fact]
     public async Task A_stake_leaves_enough_to_withdraw_it()
     {
         using WalrusAccount account = await Network.CreateAccountAsync();
