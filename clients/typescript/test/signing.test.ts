@@ -6,8 +6,9 @@ import { toBase58 } from '@mysten/sui/utils';
 import { fundsFor } from '../src/account/keep.ts';
 import { toBlobId } from '../src/encoding/ids.ts';
 import { WalrusAccount, WalrusClient } from '../src/index.ts';
-import { formatDigest } from '../src/ledger/delivery.ts';
+import { formatDigest, type LedgerConnection } from '../src/ledger/delivery.ts';
 import { addSalt } from '../src/ledger/salt.ts';
+import { Sender } from '../src/ledger/sender.ts';
 import { Transaction } from '../src/ledger/transaction.ts';
 import { Random } from './support/random.ts';
 import { readText } from './support/repository.ts';
@@ -65,6 +66,15 @@ test('an extension with a low highest fee gets no command that would take it out
   assert.deepEqual(transaction.toBytes(addSalt(stingy, 10n ** 10n)), transaction.toBytes(stingy));
   transaction.deleteBlob(object);
   assert.notDeepEqual(transaction.toBytes(addSalt(stingy, 10n ** 10n)), transaction.toBytes(stingy));
+});
+
+test('a batch leaves room for its salt', async (t) => {
+  const sender = new Sender({} as LedgerConnection, WalrusAccount.generate());
+  const submit = t.mock.method(sender, 'submit', async () => new Uint8Array(32));
+  await sender.submitEach(Array<string>(64).fill(object), 1, (transaction, blob) => transaction.deleteBlob(blob), undefined);
+  const salted = addSalt(header, undefined);
+  const gains = submit.mock.calls.map(({ arguments: [sent] }) => sent && sent.toBytes(salted).length - sent.toBytes(header).length);
+  assert.deepEqual(gains, [33, 33]);
 });
 
 test('a number that does not fit its field is refused', () => {

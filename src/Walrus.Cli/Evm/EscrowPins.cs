@@ -6,7 +6,7 @@ using Walrus.Evm.Abi;
 namespace Walrus.Cli.Evm;
 
 /// <summary>
-/// Remembers the escrows that an account has used with a gateway, each as an empty file, so that the gateway cannot send its money to
+/// Remembers the escrow that an account has last paid through a gateway, as an empty file, so that the gateway cannot send its money to
 /// another one later. Checking a contract's code is not enough, because a modified constructor could have written any initial state.
 /// </summary>
 internal sealed class EscrowPins(EvmSession session, string folder)
@@ -16,21 +16,25 @@ internal sealed class EscrowPins(EvmSession session, string folder)
     {
         string gateway = session.Gateway.Http.BaseAddress!.GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped);
         string key = $"{await session.Chain.GetIdAsync(session.Cancellation)} {session.Account} {gateway}";
-        string data =
-            Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
         string name = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)));
-        return new EscrowPins(session, Path.Combine(data.Length > 0 ? data : ".", "walrus", "escrows", name));
+        return new EscrowPins(session, Path.Combine(session.Console.FindDataFolder(), "walrus", "escrows", name));
     }
 
-    /// <summary>Pins an escrow that the user has named. The command does not depend on that pin.</summary>
-    public void AddNamed(EvmAddress escrow)
+    public bool Contains(EvmAddress escrow) => List().Contains(escrow);
+
+    /// <summary>Pins an escrow that is about to be paid, instead of any other. A named one can be paid without its pin.</summary>
+    /// <exception cref="CommandFailedException">The gateway has chosen the escrow, and it cannot be pinned.</exception>
+    public void Replace(EvmAddress escrow, bool isNamed)
     {
-        if (TryAdd(escrow) is { } problem)
-            session.Console.Error.WriteLine($"Note: {problem}");
+        if (TryReplace(escrow) is not { } problem)
+            return;
+        if (!isNamed)
+            throw new CommandFailedException(problem, "Nothing was spent. Name the escrow with --escrow.");
+        session.Console.Error.WriteLine($"Note: {problem}");
     }
 
     /// <summary>Accepts the gateway's escrow if it is pinned, or is the first. A pin without a contract counts for nothing.</summary>
-    /// <exception cref="CommandFailedException">Another escrow is pinned, or this one cannot be pinned.</exception>
+    /// <exception cref="CommandFailedException">Another escrow is pinned.</exception>
     public async Task RequireAsync(EvmAddress offered)
     {
         EvmAddress[] pinned = [.. List()];
@@ -41,14 +45,10 @@ internal sealed class EscrowPins(EvmSession session, string folder)
             if ((await session.Chain.GetCodeAsync(used, session.Cancellation)).Length > 0)
             {
                 throw new CommandFailedException(
-                    $"The gateway names the escrow {offered}, but this account has used {used} with it.",
+                    $"The gateway names the escrow {offered}, but this account has paid {used} through it.",
                     "Nothing was spent. Name the right one with --escrow, and take a new one only from a deployer whom you trust.");
             }
         }
-
-        if (TryAdd(offered) is { } problem)
-            throw new CommandFailedException(problem, "Nothing was spent. Name the escrow with --escrow.");
-        session.Console.Error.WriteLine($"Pinned the gateway's escrow {offered} at its first use.");
     }
 
     private IEnumerable<EvmAddress> List()
@@ -61,12 +61,14 @@ internal sealed class EscrowPins(EvmSession session, string folder)
     }
 
     /// <summary>Returns the reason if the pin cannot be written, or null.</summary>
-    private string? TryAdd(EvmAddress escrow)
+    private string? TryReplace(EvmAddress escrow)
     {
         try
         {
             DurableFile.CreateFolder(folder);
             File.AppendAllText(Path.Combine(folder, $"{escrow}"), "");
+            foreach (EvmAddress older in List().Where(pinned => pinned != escrow))
+                File.Delete(Path.Combine(folder, $"{older}"));
             DurableFile.SyncFolder(folder);
             return null;
         }

@@ -15,12 +15,14 @@ namespace Walrus.Cli.Evm;
 /// <summary>The options that the commands of <c>walrus evm</c> share.</summary>
 internal static class EvmOptions
 {
+    public const string EscrowName = "--escrow";
+
     private static readonly TimeSpan RequestLimit = TimeSpan.FromSeconds(30), Longest = TimeSpan.FromDays(366 * 1000);
 
     public static Option<string> Address(string name, string description) => new Option<string>(name)
     { Description = description, HelpName = "ADDRESS" }.Accept(static text => EvmAddress.TryParse(text, out _), EvmAddress.Form);
 
-    public static Option<string> Escrow() => Address("--escrow", "The escrow; if not given, the gateway's, pinned at its first use.");
+    public static Option<string> Escrow() => Address(EscrowName, "The escrow; the gateway's if not given. A payment pins it.");
 
     public static Option<string> FirstBlock() =>
         NumberOption.Create("--first-block", "N", "Search the escrow's events from this block on.", 0, long.MaxValue);

@@ -38,17 +38,12 @@ internal sealed record EvmSession(Chain Chain, Gateway Gateway, CommandConsole C
         return found;
     }
 
-    /// <summary>Returns the escrow that the user has named, or else the gateway's. A command that signs pins it.</summary>
+    /// <summary>Returns the escrow that the user has named, or else the gateway's. To sign, the gateway's must match the pin.</summary>
     public async Task<EvmAddress> ChooseEscrowAsync(EvmAddress? named)
     {
         EvmAddress escrow = named ?? EvmAddress.Parse((await Keeper.DescribeAsync()).Escrow);
-        if (Key is null)
-            return escrow;
-        EscrowPins pins = await EscrowPins.OpenAsync(this);
-        if (named is null)
-            await pins.RequireAsync(escrow);
-        else
-            pins.AddNamed(escrow);
+        if (named is null && Key is not null)
+            await (await EscrowPins.OpenAsync(this)).RequireAsync(escrow);
         return escrow;
     }
 

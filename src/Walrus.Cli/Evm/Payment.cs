@@ -53,12 +53,22 @@ internal sealed class Payment
         command.Options.Add(_yes);
     }
 
+    /// <summary>Pins the escrow and pays it. The caller has checked its contracts.</summary>
     public async Task<Receipt> SendAsync(EvmSession session, ParseResult parsed, EscrowContract escrow, Money price, ContractCall call)
     {
         if (parsed.GetValue(_limit) is { } limit)
             RequireWithin(price, limit);
+        EscrowPins pins = await EscrowPins.OpenAsync(session);
+        bool isNamed = parsed.GetValue<string>(EvmOptions.EscrowName) is not null;
+        if (!isNamed && !pins.Contains(escrow.Address))
+        {
+            session.Console.Error.WriteLine(
+                $"Warning: trusting the gateway's escrow {escrow.Address}, which this payment pins. Use --escrow to name one yourself.");
+        }
+
         if (!parsed.Has(_yes) && session.Console.ReadAnswer is not null && !session.Console.Ask($"Pay {price}?"))
             throw new CommandFailedException("Cancelled.", "Nothing was spent.");
+        pins.Replace(escrow.Address, isNamed);
         if (!price.Token.IsZero)
             await AllowAsync(session, escrow, price);
         return await session.TransactAsync(call);

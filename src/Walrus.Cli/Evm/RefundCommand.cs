@@ -19,7 +19,7 @@ internal static class RefundCommand
         return command.OnChain(console, signs: true, async (session, parsed) =>
         {
             var keeper = parsed.AddressOf(address) is null ? await session.Keeper.DescribeAsync() : null;
-            EscrowContract escrow = new(session.Chain, parsed.AddressOf(address) ?? EvmAddress.Parse(keeper!.Escrow));
+            EscrowContract escrow = new(session.Chain, await session.ChooseEscrowAsync(parsed.AddressOf(address)));
             Bytes32 id = Hex.ToWord(parsed.GetValue(order));
             Order terms = await FindAsync(session, escrow, id, (ulong)parsed.Number(first, (long)(keeper?.FirstBlock ?? 0)));
             if (await escrow.GetStateAsync(id, session.Cancellation) is not OrderState.Open and var state)

@@ -40,6 +40,11 @@ internal sealed class CommandConsole(
     /// <summary>Opens standard input.</summary>
     public Func<Stream> OpenInput { get; init; } = static () => Stream.Null;
 
+    /// <summary>Finds the folder in which programs keep the user's local data.</summary>
+    public Func<string> FindDataFolder { get; init; } = static () =>
+        Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify)
+            is { Length: > 0 } folder ? folder : ".";
+
     /// <summary>
     /// Creates a console over this process's raw streams, because the Console class would spend time querying the terminal's capabilities.
     /// </summary>

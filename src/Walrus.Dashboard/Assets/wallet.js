@@ -20,22 +20,22 @@ this.status=t.status,this.headers=t.headers,this.#e=t.body,this.#t=n,this.#n=r}a
 n=!1;try{for(;t;){let{done:r,value:o}=await this.#t.wait(()=>t.read(),this.#n);if(r)break;yield o}n=!0}finally{this.#t.end(
 n)}}bytes(t){return Rn(this.parts(),t)}async json(t){let n=new TextDecoder().decode(await this.bytes(to));return xn("Ver\
 ificationFailed","The gateway's response",()=>Ut(n,t))}discard(){this.#t.end(!1)}async toError(){let{message:t,reason:n}=oo(
-await this.#r()),r=Number(this.headers.get("Retry-After")),o=t.slice(0,no).replace(/\p{Cc}+/gu," ").trim();return n==="N\
+await this.#o()),r=Number(this.headers.get("Retry-After")),o=t.slice(0,no).replace(/\p{Cc}+/gu," ").trim();return n==="N\
 OT_FOUND"?new Z("Refused",`The gateway lacks a route, and may need a newer release: ${o}`,{status:this.status,reason:n}):
 new Z(so(this.status),`The gateway returned ${this.status}${o&&`: ${o}`}`,{status:this.status,reason:n,retryAfter:r>0?1e3*
-r:void 0})}async#r(){let t=new TextDecoder,n="";for await(let r of this.parts())if(n+=t.decode(r,{stream:!0}),n.length>eo)
+r:void 0})}async#o(){let t=new TextDecoder,n="";for await(let r of this.parts())if(n+=t.decode(r,{stream:!0}),n.length>eo)
 break;return n}};function oo(e){try{let{error:t}=Ut(e,ro);return{message:t.message,reason:t.details[0]?.reason}}catch(t){
 if(t instanceof yt)return{message:e};throw t}}function so(e){return e===404?"NotFound":e===402?"PaymentRequired":[408,429,
-500,502,503,504].includes(e)?"Unavailable":"Refused"}var io=2**31-1,zt=class{#e=new AbortController;#t;#n;#r=()=>this.#e.abort();constructor(t,n){n?.throwIfAborted(),this.#t=
-t,this.#n=n,n?.addEventListener("abort",this.#r)}get signal(){return this.#e.signal}async wait(t,n){let r=setTimeout(this.#r,
+500,502,503,504].includes(e)?"Unavailable":"Refused"}var io=2**31-1,zt=class{#e=new AbortController;#t;#n;#o=()=>this.#e.abort();constructor(t,n){n?.throwIfAborted(),this.#t=
+t,this.#n=n,n?.addEventListener("abort",this.#o)}get signal(){return this.#e.signal}async wait(t,n){let r=setTimeout(this.#o,
 Math.min(n,io));try{return this.#n?.throwIfAborted(),await t()}catch(o){let s=this.signal.aborted?`sent nothing for ${n}\
  ms`:`is unreachable or broke the connection: ${In(o)}`;throw this.end(!1),this.#n?.throwIfAborted(),new Z("Unavailable",
-`The gateway at ${this.#t} ${s}.`,{cause:o})}finally{clearTimeout(r)}}end(t){this.#n?.removeEventListener("abort",this.#r),
-t||this.#r()}};function In(e){return e instanceof Error?(e.cause===void 0?"":In(e.cause))||e.message:String(e)}var _n=3e4,ao=100,co=36e5,Xt=class{#e;#t;#n;#r=0;#s=0;#o;constructor(t,n,r){this.#e=t,this.#t=n,this.#n=r}reached(t){t<=
-this.#s||(this.#s=t,this.#r=0,this.#o=void 0)}async pauseAfter(t){if(t instanceof Z&&this.#a(t)){let r=Math.max(t.retryAfter??
-this.#t,ao);return vn(Math.min(r,_n),this.#n)}if(!(t instanceof Z&&t.isTransient)||++this.#r>=this.#e)throw t;let n=Math.
-max(this.#t*2**(this.#r-1),t.retryAfter??0);await vn(Math.min(n,_n),this.#n)}#a(t){return t.reason!=="READS_PAUSED"||this.#e===
-1?!1:(this.#o??=Date.now(),Date.now()-this.#o<co)}async run(t){for(;;)try{return await t()}catch(n){await this.pauseAfter(
+`The gateway at ${this.#t} ${s}.`,{cause:o})}finally{clearTimeout(r)}}end(t){this.#n?.removeEventListener("abort",this.#o),
+t||this.#o()}};function In(e){return e instanceof Error?(e.cause===void 0?"":In(e.cause))||e.message:String(e)}var _n=3e4,ao=100,co=36e5,Xt=class{#e;#t;#n;#o=0;#s=0;#r;constructor(t,n,r){this.#e=t,this.#t=n,this.#n=r}reached(t){t<=
+this.#s||(this.#s=t,this.#o=0,this.#r=void 0)}async pauseAfter(t){if(t instanceof Z&&this.#a(t)){let r=Math.max(t.retryAfter??
+this.#t,ao);return vn(Math.min(r,_n),this.#n)}if(!(t instanceof Z&&t.isTransient)||++this.#o>=this.#e)throw t;let n=Math.
+max(this.#t*2**(this.#o-1),t.retryAfter??0);await vn(Math.min(n,_n),this.#n)}#a(t){return t.reason!=="READS_PAUSED"||this.#e===
+1?!1:(this.#r??=Date.now(),Date.now()-this.#r<co)}async run(t){for(;;)try{return await t()}catch(n){await this.pauseAfter(
 n)}}};async function vn(e,t){t?.throwIfAborted(),await new Promise(n=>{let r=()=>{clearTimeout(o),t?.removeEventListener(
 "abort",r),n()},o=setTimeout(r,e);t?.addEventListener("abort",r)}),t?.throwIfAborted()}var fo=4<<20,Kt=class{maxAttempts;url;#e;#t;#n;constructor(t,n){this.url=uo(t),this.maxAttempts=n.maxAttempts??4,this.#e=
 n.retryDelay??1e3,this.#t=n.timeout??1e5,this.#n=(r,o)=>(n.fetch??fetch)(r,o),kt("maxAttempts",this.maxAttempts,1),kt("r\
@@ -208,17 +208,18 @@ super(128,t,16,!1),this.S=new Int32Array(n)}get(){return this.S}_cloneInto(t){re
 S),this._cloneIntoMeta(t)}process(t,n){for(let r=0;r<16;r++,n+=8)ue[r]=t.getUint32(n),de[r]=t.getUint32(n+4);Qn(this.S,ue,
 de)}roundClean(){gt(ue,de)}destroy(){this.destroyed=!0,gt(this.buffer,this.S)}},We=class extends He{constructor(){super(
 64,qe)}};var Ve=ko(ae(()=>new We,Gn(3)),qe);function le(...e){return zn(Tt(e),{dkLen:32})}var xt=0,Jn=1;function tr(e){let t=e.getKeyScheme();if(t!=="ED25519")throw new TypeError(`The ledger accepts only Ed2551\
-9 keys, not ${t}.`);return Bn(le(Uint8Array.of(xt),e.getPublicKey().toRawBytes()))}var he=64,ht=class{#e=new St;#t=0;#n=0;reserveSpace(t,n){return this.#r(10).u64(t).u32(n),this.#n++}registerBlob(t,n,r,o,s){
-return this.#r(20,t).blobId(n).fixed(r).u64(o).u8(Jn).bool(s),this.#n++}extendBlob(t,n){this.#r(22,t).u32(n)}deleteBlob(t){
-this.#r(24,t)}burnBlob(t){this.#r(25,t)}setAttribute(t,n,r){this.#r(29,t).string(n).string(r)}shareBlob(t){return this.#r(
-32,t),this.#n++}fundSharedBlob(t,n){this.#r(33,t).u64(n)}stake(t,n){return this.#r(90,t).u64(n),this.#n++}requestWithdrawal(t){
-this.#r(91,t)}withdrawStake(t){this.#r(92,t)}voteWithStake(t,n,r){this.#r(119,t).objectId(n).bool(r)}toBytes({networkId:t,
-sender:n,nonce:r,expiryEpoch:o,maxFee:s,salt:i}){let c=i!==void 0&&this.#t<he,f=new St().u8(s===void 0?1:2);return f.objectId(
-t).objectId(n).u64(r).u32(o),f.uleb(this.#t+Number(c)).fixed(this.#e.toBytes()),c&&f.uleb(115).fixed(i),(s===void 0?f:f.
-u64(s)).toBytes()}async sign(t,n){let r=this.toBytes(t),o=le(Yt("walrus-cloud/tx/1"),r),s=await n.sign(o);if(s.length!==
-64)throw new TypeError(`The signer returned ${s.length} bytes, but an Ed25519 signature has 64.`);let i=new St().fixed(r).
-u8(xt).fixed(s).fixed(n.getPublicKey().toRawBytes()).toBytes();return{digest:o,bytes:i}}#r(t,n){this.#t++;let r=this.#e.
-uleb(t);return n===void 0?r:typeof n=="string"?r.u8(0).objectId(n):r.u8(1).u16(n)}};var Uo=10000000n;function er(e){let[,t,n=""]=/^(\d{1,10})(?:\.(\d{1,9}))?$/.exec(e.trim())??[];return t===void 0?void 0:
+9 keys, not ${t}.`);return Bn(le(Uint8Array.of(xt),e.getPublicKey().toRawBytes()))}var he=64,ht=class{#e=new St;#t=0;#n=0;#o=0;#s=0n;get staked(){return this.#s}reserveSpace(t,n){return this.#r(10).u64(t).
+u32(n),this.#n++}registerBlob(t,n,r,o,s){return this.#r(20,t).blobId(n).fixed(r).u64(o).u8(Jn).bool(s),this.#n++}extendBlob(t,n){
+this.#r(22,t).u32(n),this.#o++}deleteBlob(t){this.#r(24,t)}burnBlob(t){this.#r(25,t)}setAttribute(t,n,r){this.#r(29,t).string(
+n).string(r)}shareBlob(t){return this.#r(32,t),this.#n++}fundSharedBlob(t,n){this.#r(33,t).u64(n)}stake(t,n){return this.#r(
+90,t).u64(n),this.#s+=n,this.#n++}requestWithdrawal(t){this.#r(91,t)}withdrawStake(t){this.#r(92,t)}voteWithStake(t,n,r){
+this.#r(119,t).objectId(n).bool(r)}toBytes({networkId:t,sender:n,nonce:r,expiryEpoch:o,maxFee:s,salt:i}){let c=s!==void 0&&
+this.#o===this.#t,f=i!==void 0&&this.#t<he&&!c,l=new St().u8(s===void 0?1:2);return l.objectId(t).objectId(n).u64(r).u32(
+o),l.uleb(this.#t+Number(f)).fixed(this.#e.toBytes()),f&&l.uleb(115).fixed(i),(s===void 0?l:l.u64(s)).toBytes()}async sign(t,n){
+let r=this.toBytes(t),o=le(Yt("walrus-cloud/tx/1"),r),s=await n.sign(o);if(s.length!==64)throw new TypeError(`The signer\
+ returned ${s.length} bytes, but an Ed25519 signature has 64.`);let i=new St().fixed(r).u8(xt).fixed(s).fixed(n.getPublicKey().
+toRawBytes()).toBytes();return{digest:o,bytes:i}}#r(t,n){this.#t++;let r=this.#e.uleb(t);return n===void 0?r:typeof n=="\
+string"?r.u8(0).objectId(n):r.u8(1).u16(n)}};var Uo=10000000n;function er(e){let[,t,n=""]=/^(\d{1,10})(?:\.(\d{1,9}))?$/.exec(e.trim())??[];return t===void 0?void 0:
 BigInt(t+n.padEnd(9,"0"))}function Rt(e){let t=(e%Ot).toString().padStart(9,"0").replace(/0+$/,"");return`${e/Ot}${t&&`.${t}`}`}
 function ft(e){return e<Uo?`${e.toLocaleString("en-US")} FROST`:`${Rt(e)} WAL`}var Po=_({activation:H(K),leaves:H(K),payout:H(X)}),$o=_({reason:H(z),cost:_({storage:X,write:X,other:X}),events:nt(_({fields:Po}))});
 async function pe(e,t,n){let r={"Content-Type":"application/octet-stream",Accept:"application/json"};return(await e.send(
@@ -271,18 +272,18 @@ r,"--epochs-extended",n],done:`The file is now stored until epoch ${c} begins.`,
 n epoch ${c} begins, instead of epoch ${s.endEpoch}.`}}async function Vo({gateway:e,fields:t}){let n=Re(t.get("object")??
 ""),{blobId:r}=await Le(e,n,void 0),o=new ht;return o.deleteBlob(n),{title:"Delete this file?",transaction:o,command:["d\
 elete","--object-ids",n],done:"You have deleted the file.",describe:()=>`Your copy of blob ${r} is deleted, and nothing \
-is refunded. Copies that others have stored stay readable.`}}var me=class{closed;#e=D("h2",{id:"wallet-question"},"One moment");#t=D("div",{});#n=D("p",{role:"status"});#r=Bt("Cance\
-l",()=>this.#o.close());#s=D("div",{className:"buttons"},this.#r);#o=D("dialog",{className:"wallet"},this.#e,this.#t,this.#n,
-this.#s);constructor(){this.#o.setAttribute("aria-labelledby",this.#e.id),this.closed=new Promise(t=>this.#o.addEventListener(
-"close",()=>t())).then(()=>this.#o.remove()),document.body.append(this.#o),this.#o.showModal(),this.#r.focus()}ask(t,{effect:n,
+is refunded. Copies that others have stored stay readable.`}}var me=class{closed;#e=D("h2",{id:"wallet-question"},"One moment");#t=D("div",{});#n=D("p",{role:"status"});#o=Bt("Cance\
+l",()=>this.#r.close());#s=D("div",{className:"buttons"},this.#o);#r=D("dialog",{className:"wallet"},this.#e,this.#t,this.#n,
+this.#s);constructor(){this.#r.setAttribute("aria-labelledby",this.#e.id),this.closed=new Promise(t=>this.#r.addEventListener(
+"close",()=>t())).then(()=>this.#r.remove()),document.body.append(this.#r),this.#r.showModal(),this.#o.focus()}ask(t,{effect:n,
 costs:r},o){let s=r.map(([f,l])=>D("div",{},D("dt",{},f),D("dd",{},l))),i=D("button",{type:"button",className:"link",title:"\
 Copy the command"},"Copy");i.dataset.copy=o,this.#e.textContent=t,this.#t.replaceChildren(D("p",{id:"wallet-effect"},n),
-D("dl",{className:"facts"},...s),D("p",{className:"quiet"},"The same with the command:",i),D("pre",{},o)),this.#o.setAttribute(
-"aria-describedby","wallet-effect");let c=new Promise(f=>{let d=Bt("Confirm",({detail:h})=>{h>1||(d.disabled=!0,this.#r.
-textContent="Close",this.#r.focus(),f(!0))},"button filled");this.#s.append(d)});return Promise.race([c,this.closed.then(
+D("dl",{className:"facts"},...s),D("p",{className:"quiet"},"The same with the command:",i),D("pre",{},o)),this.#r.setAttribute(
+"aria-describedby","wallet-effect");let c=new Promise(f=>{let d=Bt("Confirm",({detail:h})=>{h>1||(d.disabled=!0,this.#o.
+textContent="Close",this.#o.focus(),f(!0))},"button filled");this.#s.append(d)});return Promise.race([c,this.closed.then(
 ()=>!1)])}showProgress(t){this.#n.textContent=t}showOutcome({isDone:t,text:n}){this.#e.textContent=t===void 0?"Outcome u\
-nknown":t?"Done":"Not done",this.#t.replaceChildren(),this.#o.removeAttribute("aria-describedby"),this.#n.textContent=n,
-this.#r.textContent="Close",this.#s.querySelector(".filled")?.remove()}};function be(e,t,n=()=>{}){if(!Array.isArray(e))throw new TypeError(`"${t}" expected array, got type=${typeof e}`);for(let r=0;r<
+nknown":t?"Done":"Not done",this.#t.replaceChildren(),this.#r.removeAttribute("aria-describedby"),this.#n.textContent=n,
+this.#o.textContent="Close",this.#s.querySelector(".filled")?.remove()}};function be(e,t,n=()=>{}){if(!Array.isArray(e))throw new TypeError(`"${t}" expected array, got type=${typeof e}`);for(let r=0;r<
 e.length;r++)n(e[r],`${t}[${r}]`);return e}var ot=(e,t,n)=>rt(e,t,n),_t=it;function mt(e,t="object"){if(e===null||typeof e!="object"||Array.isArray(e)||ArrayBuffer.isView(e)||Object.prototype.toString.
 call(e)!=="[object Object]")throw new TypeError(t==="object"?"expected valid options object":`"${t}" expected object, go\
 t type=${typeof e}`);return e}var sr=(e,t)=>Object.prototype.hasOwnProperty.call(e,t);function W(e,t){let n=e;if(sr(n,t))
@@ -506,20 +507,20 @@ n.isVote??!1));n.amount!==void 0&&Ps(i.balance,n.amount,Un(s));let l=f.cost.stor
 price",ft(l)]]:[],["Fee",T===void 0?"none":`${ft(d)}, and at most ${ft(T)}`]];return{header:p,effect:n.describe(f),costs:O}}
 function Ps(e,t,n){if(t+n<=e)return;let r=Rt(e>n?e-n:0n);throw new tt(`The wallet must keep ${Rt(n)} WAL to be able to w\
 ithdraw. You can stake at most ${r} WAL.`)}var wn="The gateway has not answered yet. This page keeps sending the same transaction, which cannot be applied twice.",
-je=class{#e;#t;#n;#r;#s=!1;constructor(t){this.#e=t}async attach(t,n){if(this.#t={panel:t,page:n},await this.#c(),this.#s)
+je=class{#e;#t;#n;#o;#s=!1;constructor(t){this.#e=t}async attach(t,n){if(this.#t={panel:t,page:n},await this.#c(),this.#s)
 return;let r=await this.#a(async()=>{let o=await mn(this.#e,()=>this.#i(wn));return o===void 0?void 0:{isDone:void 0,text:o}});
 r&&this.#i(r.text)}async act(t,n,r){let o=this.#n;if(!o||document.querySelector("dialog.wallet"))return;let s=new me,i=this.#s?
 {isDone:!1,text:"An earlier transaction has not been answered yet. Wait for its outcome at the top of the page."}:await this.#a(
-()=>this.#o(t,r,o.account,o.fileName,s));i&&(s.showOutcome(i),i.isDone&&n.reset(),await s.closed,this.#t?.panel.catchFocus())}async#o(t,n,r,o,s){
+()=>this.#r(t,r,o.account,o.fileName,s));i&&(s.showOutcome(i),i.isDone&&n.reset(),await s.closed,this.#t?.panel.catchFocus())}async#r(t,n,r,o,s){
 let i=this.#e,c=()=>{s.showProgress(wn),this.#i(wn)},f=async()=>{let I=await mn(i,c);if(I!==void 0)return this.#i(I),{isDone:!1,
 text:`Nothing new was sent, because an earlier transaction has been answered only now. ${I}`}},l=await f();if(l)return l;
 let d=await rr(t,{gateway:i,owner:r.address,fields:n}),h=await Gr(i,r.address,d),p=["walrus",...d.command,"--wallet",o,"\
 --url",i.url.href.replace(/\/$/,"")];if(!await s.ask(d.title,h,p.map(nr).join(" ")))return;let T=await f();if(T)return T;
 s.showProgress("Sending the transaction.");let O=await Hr(i,await d.transaction.sign(h.header,r),d,c);return this.#i(O.text),
-O}async#a(t){this.#s=!0;try{return await t()}catch(n){return{isDone:!1,text:Xe(n)}}finally{this.#s=!1}}#f(){this.#r=Mr(),
+O}async#a(t){this.#s=!0;try{return await t()}catch(n){return{isDone:!1,text:Xe(n)}}finally{this.#s=!1}}#f(){this.#o=Mr(),
 this.#i("Your browser downloads the new key as wallet.key. Open that file to see its address. Keep a copy: whoever has t\
 he file has the WAL, and nobody can replace it.")}async#u(t){try{this.#n={account:await Dr(t,this.#e),fileName:t.name}}catch(r){
-this.#i(Xe(r));return}let n=this.#r!==void 0&&this.#r!==this.#n.account.address;this.#r=void 0,this.#i(n?"The wallet is \
+this.#i(Xe(r));return}let n=this.#o!==void 0&&this.#o!==this.#n.account.address;this.#o=void 0,this.#i(n?"The wallet is \
 open. This is another key than the one that you have just created.":"The wallet is open."),await this.#c(),this.#t?.panel.
 catchFocus()}async#d(){this.#n=void 0,this.#i("The wallet is closed."),await this.#c(),this.#t?.panel.catchFocus()}async#c(){
 let t=this.#n?.account.address;t===void 0?this.#t?.panel.showClosed(n=>{this.#u(n)},()=>this.#f()):this.#t?.panel.showOpen(

@@ -1,5 +1,4 @@
 using System.Numerics;
-using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
@@ -83,18 +82,31 @@ public sealed class CommandTests
     public async Task A_gateway_cannot_replace_the_escrow_that_an_account_has_used()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
-        string used = (await rig.RunAsync("deploy", "--trusting-period", "100y")).GetProperty("escrow").GetString()!;
-        string named = $"{rig.Escrow.Address}", file = rig.PathOf("a"), refusal = $"The gateway names the escrow {named}, but";
-        await File.WriteAllTextAsync(file, "first");
-        // Pins outlive a test, so this one needs an account of its own. It has no money, and none of its orders is placed.
-        await File.WriteAllTextAsync(rig.PathOf("user.key"), $"0x{RandomNumberGenerator.GetHexString(64)}");
-        await rig.TryAsync("order", file, "--escrow", used);
+        string other = (await rig.RunAsync("deploy", "--trusting-period", "100y")).GetProperty("escrow").GetString()!;
+        string offered = $"{rig.Escrow.Address}", file = rig.WriteFile(), data = Directory.CreateDirectory(rig.PathOf("local")).FullName;
+        const string Warning = "Warning: trusting the gateway's escrow";
 
-        Assert.Contains(refusal, (await rig.TryAsync("order", file)).Error, StringComparison.Ordinal);
-        Assert.Contains(refusal, (await rig.TryAsync("raise-rate", "--endowment", "1")).Error, StringComparison.Ordinal);
+        await RunAsync("order", file, "--escrow", $"{KeeperRig.Keeper}");
+        await RunAsync("withdraw", "--endowment", "1", "--escrow", other);
+        await RunAsync("order", file, "--max-amount", "1");
+        Assert.Empty(Pins());
+        Assert.Contains(Warning, await RunAsync("order", file), StringComparison.Ordinal);
+        Assert.DoesNotContain(Warning, await RunAsync("endow", file, "--for", "1y"), StringComparison.Ordinal);
 
-        await rig.TryAsync("order", file, "--escrow", named);
-        Assert.DoesNotContain(refusal, (await rig.TryAsync("order", file)).Error, StringComparison.Ordinal);
+        string pin = Assert.Single(Pins());
+        File.Move(pin, Path.Combine(Path.GetDirectoryName(pin)!, other));
+        string[][] refused = [["order", file], ["raise-rate", "--endowment", "1"], ["refund", "--order", Hex.Of(default(Bytes32))]];
+        foreach (string[] command in refused)
+            Assert.Contains($"The gateway names the escrow {offered}, but", await RunAsync(command), StringComparison.Ordinal);
+
+        await RunAsync("endow", "--endowment", "1", "--for", "1y", "--escrow", offered);
+        Assert.Equal([pin], Pins());
+
+        string[] Pins() => Directory.GetFiles(data, "*", SearchOption.AllDirectories);
+
+        async Task<string> RunAsync(params string[] command) => (await HostedCommand.RunWithDataAsync(
+            data, ["evm", .. command, "--chain", $"{rig.Anvil.Url}", "--url", $"{rig.Http.BaseAddress}", "--key", rig.PathOf("user.key")]))
+            .Error;
     }
 
     [Fact]

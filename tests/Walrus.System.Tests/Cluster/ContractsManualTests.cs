@@ -22,6 +22,7 @@ public sealed class ContractsManualTests
         PageShell shell = new(places, new Dictionary<string, string>
         {
             ["FOLDER"] = folder.Path,
+            ["XDG_DATA_HOME"] = folder.Path,
             ["Walrus__DashboardPort"] = $"{FreePorts.Take()}",
             ["Walrus__S3Port"] = $"{FreePorts.Take()}",
             ["Walrus__NodeBasePort"] = $"{ports.NodeBase}",
