@@ -16,6 +16,8 @@ public sealed partial class WalrusClient
     // Below this size, trying every encoding is faster than asking the gateway for the right one.
     private const int SmallBlobBytes = 1 << 20;
 
+    private static readonly TimeSpan MaxGuessTime = TimeSpan.FromSeconds(2);
+
     // The number of shards never changes.
     private RedStuffParameters? _parameters;
 
@@ -56,8 +58,9 @@ public sealed partial class WalrusClient
     {
         if (!ChecksIds)
             return await ToArrayAsync(OpenReadAsync(blob, cancellationToken), cancellationToken).ConfigureAwait(false);
+        RedStuffParameters parameters = await GetParametersAsync(cancellationToken).ConfigureAwait(false);
         byte[] stored = await ToArrayAsync(OpenStoredAsync(blob, mayBuy: true, cancellationToken), cancellationToken).ConfigureAwait(false);
-        await RequireMatchAsync(blob, new MemoryBlobSource(stored), cancellationToken).ConfigureAwait(false);
+        await RequireMatchAsync(blob, new MemoryBlobSource(stored), parameters, cancellationToken).ConfigureAwait(false);
         return _options.Encryption is { } key
             ? await ToArrayAsync(key.DecryptAsync(new MemoryStream(stored), cancellationToken), cancellationToken).ConfigureAwait(false)
             : stored;
@@ -140,17 +143,38 @@ public sealed partial class WalrusClient
                 ?? Download.RequestAsync(_gateway, $"/v1/blobs/{blob}", from, end, limit);
     }
 
-    /// <summary>Checks the stored bytes of a whole blob against its id.</summary>
+    /// <summary>Checks the stored bytes of a whole blob against its id. It works even if the gateway no longer responds.</summary>
     /// <exception cref="WalrusException">They do not match.</exception>
-    internal async Task RequireMatchAsync(BlobId blob, IBlobSource stored, CancellationToken cancellationToken)
+    internal async Task RequireMatchAsync(
+        BlobId blob, IBlobSource stored, RedStuffParameters parameters, CancellationToken cancellationToken)
     {
-        _parameters ??= LimitsOf(await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)).Encoding;
-        HoldingsBody? holdings = stored.Length < SmallBlobBytes
-            ? null
-            : await _gateway.GetAsync<HoldingsBody>($"/v1/holdings?blobs={blob}", cancellationToken).ConfigureAwait(false);
-        EncodingType likely = holdings?.Blobs is [var holding] ? holding.GetEncoding() : EncodingType.RS2;
-        BlobCheck.Require(blob, stored, _parameters, likely, cancellationToken);
+        EncodingType likely =
+            stored.Length < SmallBlobBytes ? EncodingType.RS2 : await GuessEncodingAsync(blob, cancellationToken).ConfigureAwait(false);
+        BlobCheck.Require(blob, stored, parameters, likely, cancellationToken);
     }
+
+    /// <summary>Asks the gateway once which encoding to try first.</summary>
+    private async Task<EncodingType> GuessEncodingAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(MaxGuessTime);
+        try
+        {
+            HoldingsBody holdings = await _gateway.Ledger
+                .GetJsonAsync($"/v1/holdings?blobs={blob}", ApiJson.Read<HoldingsBody>, limit.Token).ConfigureAwait(false);
+            return holdings.Blobs is [var holding] ? holding.GetEncoding() : EncodingType.RS2;
+        }
+        catch (Exception ex) when (GatewayConnection.Translate(ex) is not null)
+        {
+            // A gateway that is cut off from the ledger serves blobs, but not holdings. The check then tries every encoding.
+            cancellationToken.ThrowIfCancellationRequested();
+            return EncodingType.RS2;
+        }
+    }
+
+    /// <summary>Gets what the check of a blob needs. Call it first, so that its failure does not waste a download or a payment.</summary>
+    private async Task<RedStuffParameters> GetParametersAsync(CancellationToken cancellationToken) =>
+        _parameters ??= LimitsOf(await _gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)).Encoding;
 
     private async Task SaveAsync(BlobId blob, FileStream destination, CancellationToken cancellationToken)
     {
@@ -160,12 +184,14 @@ public sealed partial class WalrusClient
             return;
         }
 
+        RedStuffParameters parameters = await GetParametersAsync(cancellationToken).ConfigureAwait(false);
+
         // The id covers the encrypted bytes, so those need a file of their own.
         using FileStream? encrypted = _options.Encryption is null ? null : TemporaryFile.Create();
         FileStream stored = encrypted ?? destination;
         await CopyAsync(OpenStoredAsync(blob, mayBuy: true, cancellationToken), stored, cancellationToken).ConfigureAwait(false);
         await stored.FlushAsync(cancellationToken).ConfigureAwait(false);
-        await RequireMatchAsync(blob, new FileBlobSource(stored.SafeFileHandle), cancellationToken).ConfigureAwait(false);
+        await RequireMatchAsync(blob, new FileBlobSource(stored.SafeFileHandle), parameters, cancellationToken).ConfigureAwait(false);
         if (_options.Encryption is { } key)
         {
             stored.Position = 0;

@@ -6,11 +6,13 @@ using Walrus.Cli.Output;
 using Walrus.Cli.Slivers;
 using Walrus.Cli.Verification;
 using Walrus.Client.Buffers;
+using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
 using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Network;
@@ -110,16 +112,14 @@ internal static class ReadCommand
     private static CopyBlob Verifying(CopyBlob download, Gateway gateway) => async (blob, destination, cancellationToken) =>
     {
         var file = (destination is CiphertextWatch watch ? watch.Destination : destination) as FileStream;
-        await using FileStream? spool = file is null ? TemporaryFile.Create() : null;
-        ReadReceipt receipt = await download(blob, spool ?? destination, cancellationToken);
+        RedStuffParameters parameters = WalrusClient.LimitsOf(await gateway.Ledger.GetDetailsAsync(cancellationToken)).Encoding;
+        await using ReadSpool spool = new();
+        ReadReceipt receipt = await download(blob, file is null ? spool : destination, cancellationToken);
         using WalrusClient walrus = new(gateway.Http);
-        await walrus.RequireMatchAsync(blob, new FileBlobSource((file ?? spool)!.SafeFileHandle), cancellationToken);
-        if (spool is not null)
-        {
-            spool.Position = 0;
-            await spool.CopyToAsync(destination, cancellationToken);
-        }
-
+        IBlobSource stored = file is null ? spool.ToSource() : new FileBlobSource(file.SafeFileHandle);
+        await walrus.RequireMatchAsync(blob, stored, parameters, cancellationToken);
+        if (file is null)
+            await spool.PassOnAsync(destination, cancellationToken);
         return receipt;
     };
 

@@ -105,6 +105,7 @@ public sealed class ReadCommandTests
     {
         using TestGateway gateway = new();
         ErrorEnvelope unknown = new(ErrorStatus.NotFound, "BLOB_NOT_FOUND", ErrorDomains.Daemon, "no blob of this id is stored");
+        gateway.Answer("/v1/ledger/info", TestGateway.Details(shards: 10, maxEpochsAhead: 53));
         gateway.Answer($"/v1/blobs/{Blob}", unknown);
         CliRun run = CliRun.Of(gateway, "read", Blob);
         run.AssertFails(1, $"The gateway refused to read blob {Blob}: no blob of this id is stored (BLOB_NOT_FOUND)", "Check the blob id");

@@ -1,10 +1,12 @@
+using System.Net;
+using Walrus.Cli.Network;
 using Walrus.Cli.Tests.Support;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
 namespace Walrus.Cli.Tests.Network;
 
-/// <summary>Tests whole reads through a proxy that flips the last bit of every blob.</summary>
+/// <summary>Tests whole reads through proxies that change blobs or refuse requests.</summary>
 public sealed class ReadVerificationTests(LiveNetwork live) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -54,8 +56,71 @@ public sealed class ReadVerificationTests(LiveNetwork live) : IDisposable
             Assert.Equal(WalrusError.VerificationFailed, (await Assert.ThrowsAsync<WalrusException>(() => read)).Error);
     }
 
+    [Fact, Scenario]
+    public async Task A_large_blob_is_read_and_checked_although_the_gateway_does_not_name_its_encoding()
+    {
+        await using LiveNetwork own = new(new() { Nodes = 1, Shards = 10 });
+        WalrusNetwork network = await own.GetAsync();
+        byte[] content = [.. Enumerable.Repeat<byte>(41, 1 << 20)];
+        BlobId id = (await network.Walrus.StoreAsync(content, new() { Encoding = EncodingType.Compact })).BlobId;
+        using Outage gateway = new(await own.CreateHandlerAsync(), "/v1/holdings");
+        using HttpClient http = new(gateway) { BaseAddress = network.Gateway.BaseAddress };
+        using WalrusClient walrus = new(http);
+
+        Assert.Equal(content, await walrus.ReadAllBytesAsync(id));
+        Assert.Equal(content, (await Task.Run(() => CliRun.Of(gateway, "read", $"{id}"))).Bytes);
+        Assert.Equal(2, gateway.Paths.Count(static path => path == "/v1/holdings"));
+    }
+
+    [Fact]
+    public async Task Nothing_is_downloaded_if_it_could_not_be_checked()
+    {
+        WalrusNetwork network = await live.GetAsync();
+        BlobId id = (await network.Walrus.StoreAsync("never downloaded"u8.ToArray())).BlobId;
+        using Outage gateway = new(await live.CreateHandlerAsync(), "/v1/ledger");
+        using HttpClient http = new(gateway) { BaseAddress = network.Gateway.BaseAddress };
+        using WalrusClient walrus = new(http, new() { MaxAttempts = 1 });
+
+        await Assert.ThrowsAsync<WalrusException>(() => walrus.ReadAllBytesAsync(id));
+        await Assert.ThrowsAsync<WalrusException>(() => walrus.ReadToFileAsync(id, _folder.Of("copy")));
+        Assert.Equal(1, (await Task.Run(() => CliRun.Of(gateway, "read", $"{id}"))).ExitCode);
+        Assert.DoesNotContain($"/v1/blobs/{id}", gateway.Paths);
+    }
+
+    [Fact]
+    public async Task Only_a_large_download_needs_a_temporary_folder()
+    {
+        byte[] small = new byte[ReadSpool.MaxMemoryBytes];
+        small[0] = 1;
+        await using ReadSpool spool = new(_folder.Of("scratch"));
+        await spool.WriteAsync(small);
+        Assert.Equal(small.Length, spool.ToSource().Length);
+
+        Directory.CreateDirectory(_folder.Of("scratch"));
+        await spool.WriteAsync(new byte[] { 2 });
+        using MemoryStream copy = new();
+        await spool.PassOnAsync(copy, TestContext.Current.CancellationToken);
+        Assert.Equal(small.Length + 1, spool.ToSource().Length);
+        Assert.True(copy.ToArray().AsSpan().SequenceEqual([.. small, (byte)2]));
+    }
+
     private async Task<Meddler> CreateProxyAsync() => new(await live.CreateHandlerAsync(), static (request, body) =>
         request.RequestUri!.AbsolutePath.StartsWith("/v1/blobs/", StringComparison.Ordinal) && body is [.. var start, var last]
             ? [.. start, (byte)(last ^ 1)]
             : body);
+
+    /// <summary>Answers 503 for the paths that start with a prefix, and records every path.</summary>
+    private sealed class Outage(HttpMessageHandler gateway, string prefix) : DelegatingHandler(gateway)
+    {
+        public List<string> Paths { get; } = [];
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            string path = request.RequestUri!.AbsolutePath;
+            Paths.Add(path);
+            return path.StartsWith(prefix, StringComparison.Ordinal)
+                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.ServiceUnavailable))
+                : base.SendAsync(request, cancellationToken);
+        }
+    }
 }
