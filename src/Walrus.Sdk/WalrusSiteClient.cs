@@ -75,8 +75,7 @@ public sealed class WalrusSiteClient
     /// files for another day.
     /// </summary>
     /// <remarks>
-    /// The site does not expire earlier than before. If it is renewed automatically, the new collection must be funded for as long.
-    /// Otherwise the account pays to extend the new collection, if that ends earlier.
+    /// The site does not expire earlier than before. A move never extends or funds the new collection, so that must already last as long.
     /// </remarks>
     /// <exception cref="WalrusException">
     /// The collection is not complete, the move would shorten the site's lifetime, or the account does not own the site.
@@ -106,15 +105,13 @@ public sealed class WalrusSiteClient
 
         Lifespan? life = await new Lifespans(_parts).FindAsync(current.CollectionId, cancellationToken).ConfigureAwait(false);
         NetworkDetails network = await _parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false);
-        var shortened = SiteShortening.Find(life, end, EpochCalendar.Of(network));
-        if (!allowShorter && shortened is not null)
-            throw Refuse(current, collection, shortened);
+        var calendar = EpochCalendar.Of(network);
         if (!allowShorter && life is not null && life.End > end)
-            await _parts.Client.Collections.ExtendAsync(collection, life.End, cancellationToken).ConfigureAwait(false);
+            throw Refuse(current, life, collection, end, calendar);
 
         SitePointer pointer = new(collection, current.CollectionId, network.Time, current.Name);
         await PointAsync(new TransactionBuilder(), site, pointer, cancellationToken).ConfigureAwait(false);
-        return ToSite(site, pointer) with { Shortened = shortened };
+        return ToSite(site, pointer) with { Shortened = SiteShortening.Find(life, end, calendar) };
     }
 
     /// <summary>Moves a site back to its previous collection. A second rollback undoes the first.</summary>
@@ -152,10 +149,11 @@ public sealed class WalrusSiteClient
         return site.Resolve(await Account.SubmitAsync(commands, cancellationToken).ConfigureAwait(false));
     }
 
-    private static WalrusException Refuse(WalrusSite site, BlobId collection, SiteShortening change) => new(
+    private static WalrusException Refuse(WalrusSite site, Lifespan life, BlobId collection, Epoch end, EpochCalendar calendar) => new(
         WalrusError.Refused,
-        $"Site {site.Label} is kept until {change.PreviousEnd:u}, but collection {collection} expires on {change.End:u}. "
-        + $"First call Collections.KeepUntilAsync with epoch {change.PreviousEndEpoch}, or pass allowShorter.");
+        $"Site {site.Label} {(life.IsKept ? "is kept" : "lasts")} until {calendar.StartOf(life.End):u}, but collection {collection} "
+        + $"expires on {calendar.StartOf(end):u}. First call Collections.KeepUntilAsync with epoch {life.End}"
+        + $"{(life.IsKept ? "" : ", or Collections.ExtendAsync if the collection is yours")}, or pass allowShorter.");
 
     /// <summary>Gets the lifespan of a collection that a site is about to show.</summary>
     internal async Task<Lifespan> RequireWholeAsync(BlobId collection, CancellationToken cancellationToken)

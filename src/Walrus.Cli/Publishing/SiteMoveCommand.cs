@@ -60,6 +60,8 @@ internal sealed class SiteMoveCommand(CommandConsole console)
             Lifespan next = await walrus.Sites.RequireWholeAsync(collection, cancellationToken);
             Lifespan? life = await walrus.Collections.Lifespans.FindAsync(site.CollectionId, cancellationToken);
             _keep.CheckShortening(site, life, next.End, calendar, parsed);
+            if (life is not null && life.End > next.End && !_keep.MayShorten(parsed))
+                throw ShorteningNotice.RefuseMove(site, life.End, collection, next.End, calendar);
             moved = await walrus.Sites.RepointAsync(site.Id, collection, next.End, _keep.MayShorten(parsed), cancellationToken);
         }
 

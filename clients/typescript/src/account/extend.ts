@@ -38,31 +38,16 @@ export async function extendBlob(network: Network, blob: BlobRef, options: Exten
 
 export async function extendCollection(network: Network, collectionId: string, options: ExtendOptions): Promise<Expiry> {
   const { signal } = options;
-  const { holdings, kind } = await getOwnHoldings(network, collectionId, signal);
-  const { calendar } = await network.getState(signal);
-  const expiry = expiryAfter(least(holdings.map((holding) => assuredEnd(holding, kind))), calendar, options);
-  await meetTerm(network, holdings, { ...kind, endEpoch: expiry.endEpoch }, signal);
-  return expiry;
-}
-
-export async function extendCollectionTo(
-  network: Network,
-  collectionId: string,
-  endEpoch: number,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const { holdings, kind } = await getOwnHoldings(network, collectionId, signal);
-  await meetTerm(network, holdings, { ...kind, endEpoch }, signal);
-}
-
-async function getOwnHoldings(network: Network, collectionId: string, signal: AbortSignal | undefined) {
   const { address } = network.requireSender();
+  const { calendar } = await network.getState(signal);
   const holdings = await getHoldings(network.gateway, await getBlobsOf(network, collectionId, signal), address, signal);
   // The root comes last, and says whether the collection is permanent.
   const kind = { hasAccount: true, permanent: findOwnCopy(itemAt(holdings, holdings.length - 1), true) !== undefined };
   const lacking = holdings.find((holding) => assuredEnd(holding, kind) === 0);
   if (lacking) throw new WalrusError('Refused', `Account ${address} owns no copy of the collection's blob ${lacking.blobId}.`);
-  return { holdings, kind };
+  const expiry = expiryAfter(least(holdings.map((holding) => assuredEnd(holding, kind))), calendar, options);
+  await meetTerm(network, holdings, { ...kind, endEpoch: expiry.endEpoch }, signal);
+  return expiry;
 }
 
 function expiryAfter(current: number, calendar: Calendar, options: LifetimeOptions): Expiry {

@@ -1,6 +1,5 @@
-// Funds belong to a collection, not to a site. So a move must see to it that the site lasts as long as before (collections 4).
+// Funds belong to a collection, not to a site. So a move can shorten a site's life (collections 4).
 
-import { extendCollectionTo } from '../account/extend.ts';
 import { least } from '../arrays.ts';
 import { getBlobsOf } from '../collections/reader.ts';
 import { WalrusError } from '../errors.ts';
@@ -29,11 +28,8 @@ export interface MovedSite extends WalrusSite {
   readonly shortened?: SiteShortening;
 }
 
-/**
- * Makes sure that a site lasts as long with its next collection, unless it may be shortened. It extends that collection, but never funds
- * it, because funds cannot be taken back.
- */
-export async function preserveEnd(
+/** Refuses a next collection with which the site would end earlier, unless it may be shortened. It pays for nothing. */
+export async function checkShortening(
   network: Network,
   site: WalrusSite,
   next: { readonly collectionId: string; readonly blobIds: readonly string[] },
@@ -44,20 +40,19 @@ export async function preserveEnd(
   const { calendar } = await network.getState(signal);
   const endEpoch = Math.max(endOf(await getHoldings(network.gateway, next.blobIds, undefined, signal)), calendar.epoch);
   if (endEpoch >= previousEndEpoch) return undefined;
-  if (!current.every((holding) => holding.kept)) {
-    if (!allowShorter) await extendCollectionTo(network, next.collectionId, previousEndEpoch, signal);
-    return undefined;
-  }
+  const isKept = current.every((holding) => holding.kept);
   const shortening = { previousEndEpoch, previousEnd: calendar.startOf(previousEndEpoch), endEpoch, end: calendar.startOf(endEpoch) };
-  if (!allowShorter) throw new WalrusError('Refused', describeRefusal(site, next.collectionId, shortening));
-  return shortening;
+  if (!allowShorter) throw new WalrusError('Refused', describeRefusal(site, next.collectionId, shortening, isKept));
+  return isKept ? shortening : undefined;
 }
 
-function describeRefusal(site: WalrusSite, collectionId: string, { previousEnd, end }: SiteShortening): string {
+function describeRefusal(site: WalrusSite, collectionId: string, { previousEnd, end }: SiteShortening, isKept: boolean): string {
   const until = previousEnd.toISOString();
-  const dates = `Site ${site.name ?? site.siteId} is kept until ${until}, but the new collection expires on ${end.toISOString()}.`;
-  const call = `collections.keep('${collectionId}', { until: new Date('${until}') })`;
-  return `${dates} Publish it with permanent: true and call ${call} first, or set allowShorter.`;
+  const life = `Site ${site.name ?? site.siteId} ${isKept ? 'is kept' : 'lasts'} until ${until}`;
+  const [method, option] = isKept ? ['keep', 'until'] : ['extend', 'expiresOn'];
+  const call = `collections.${method}('${collectionId}', { ${option}: new Date('${until}') })`;
+  const copy = isKept ? 'Publish it with permanent: true and' : "Publish it yourself if it is another account's, and";
+  return `${life}, but the new collection expires on ${end.toISOString()}. ${copy} call ${call} first, or set allowShorter.`;
 }
 
 async function getCurrentHoldings(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<Holding[]> {

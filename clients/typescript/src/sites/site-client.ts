@@ -8,7 +8,7 @@ import { getBlobObject, getUrl, listOwned } from '../ledger/queries.ts';
 import { Transaction } from '../ledger/transaction.ts';
 import type { Network } from '../network.ts';
 import type { CallOptions } from '../options.ts';
-import { type MovedSite, type MoveOptions, preserveEnd } from './shortening.ts';
+import { checkShortening, type MovedSite, type MoveOptions } from './shortening.ts';
 import { isSiteName, readPointer, type SitePointer, type WalrusSite, writePointer } from './site.ts';
 
 export interface CreateSiteOptions extends CallOptions {
@@ -59,7 +59,7 @@ export class WalrusSiteClient {
 
   /**
    * Points a site at another collection, in one transaction. A move to its own collection changes nothing.
-   * Without `allowShorter`, the site ends no earlier: the account extends the collection, or must have kept it as long as a kept site.
+   * Without `allowShorter`, it fails if the site would end earlier. It never extends or funds the collection.
    */
   async move(siteId: string, collectionId: string, options: MoveOptions = {}): Promise<MovedSite> {
     return this.#move(await this.get(siteId, options), collectionId, options);
@@ -84,7 +84,7 @@ export class WalrusSiteClient {
     const sender = this.#network.requireSender();
     const blobIds = await this.#requireCollection(collectionId, signal);
     if (collectionId === site.collectionId) return site;
-    const shortened = await preserveEnd(this.#network, site, { collectionId, blobIds }, options);
+    const shortened = await checkShortening(this.#network, site, { collectionId, blobIds }, options);
     const moved = { ...site, collectionId, previousCollectionId: site.collectionId };
     const transaction = new Transaction();
     writePointer(transaction, site.siteId, { ...moved, name: undefined }, (await this.#network.getState(signal)).calendar.now);

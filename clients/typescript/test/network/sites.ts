@@ -72,12 +72,18 @@ export function siteLifetimeTests(server: TestServer): void {
     assert.equal(kept.objects.length, 2);
   });
 
-  test('a site that is not kept passes its end on to the next collection, unless it may be shortened', async () => {
+  test('a site that is not kept is shortened only on request, and a move extends nothing', async () => {
     const walrus = await server.owner();
     const publish = (page: string, epochs: number) => walrus.collections.publish({ 'index.html': page }, { epochs });
     const [first, second, third] = [await publish('long', 40), await publish('extended', 2), await publish('short', 2)];
     const { siteId } = await walrus.sites.create(first.collectionId);
 
+    const balance = await walrus.account.getBalance();
+    const advice = new RegExp(`lasts until ${first.expiresOn.toISOString()}.* collections.extend.* allowShorter`);
+    await failure(walrus.sites.move(siteId, second.collectionId), 'Refused', advice);
+    assert.equal(await walrus.account.getBalance(), balance);
+
+    await walrus.collections.extend(second.collectionId, { expiresOn: first.expiresOn });
     await walrus.sites.move(siteId, second.collectionId);
     assert.equal((await walrus.collections.find(second.collectionId))?.endEpoch, first.endEpoch);
     await walrus.sites.move(siteId, third.collectionId, { allowShorter: true });

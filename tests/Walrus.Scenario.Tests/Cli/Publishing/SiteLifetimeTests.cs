@@ -72,9 +72,35 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
 
         Edit();
         Assert.Equal(end, Text(await JsonAsync(update), "endEpoch"));
-        Assert.Equal(end, Text(await JsonAsync(["site", "move", "demo", shortLived]), "endEpoch"));
+        string[] move = ["site", "move", "demo", shortLived];
+        string extend = $"collection extend {shortLived} --end-epoch {end}", balance = Text(await JsonAsync(["balance"]), "balance");
+        (await RunAsync(move)).AssertFails(1, "Site demo lasts until", extend, $"walrus keep {shortLived} --for", "--allow-shorter");
+        Assert.Equal(balance, Text(await JsonAsync(["balance"]), "balance"));
+        await JsonAsync(extend.Split(' '));
+        Assert.Equal(end, Text(await JsonAsync(move), "endEpoch"));
         Edit();
         Assert.Equal(long.Parse(end, provider: null) - 38, (await JsonAsync(Update)).GetProperty("endEpoch").GetInt64());
+    }
+
+    [Fact]
+    public async Task A_move_pays_nothing_for_a_shorter_collection_or_for_the_site_of_another_account()
+    {
+        Edit();
+        string shorter = Text(await JsonAsync(Publish), "collectionId");
+        Edit();
+        string site = Text(await JsonAsync([.. Publish[..^1], "9", "--site", "demo"]), "siteId");
+        using WalrusAccount account = WalrusAccount.FromFile(_wallet!);
+        using WalrusClient walrus = (await _live.GetAsync()).CreateClient(new() { Account = account });
+        ulong before = await walrus.Account.GetBalanceAsync();
+        WalrusException refusal =
+            await Assert.ThrowsAsync<WalrusException>(() => walrus.Sites.MoveAsync(ObjectId.Parse(site), BlobId.Parse(shorter)));
+        Assert.Matches("Site demo lasts until.*ExtendAsync.*allowShorter", refusal.Message);
+        Assert.Equal(before, await walrus.Account.GetBalanceAsync());
+
+        _wallet = await _live.CreateWalletAsync();
+        string balance = Text(await JsonAsync(["balance"]), "balance");
+        (await RunAsync(["site", "move", site, shorter, "--keep", "30d", "--yes"])).AssertFails(1, "has no site");
+        Assert.Equal(balance, Text(await JsonAsync(["balance"]), "balance"));
     }
 
     [Fact]
