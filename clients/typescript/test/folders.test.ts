@@ -131,12 +131,15 @@ test('keystores, keys within text and files of variables are refused too', async
     'sui.keystore': JSON.stringify([WalrusAccount.generate().export().trim()], undefined, 2),
     'deploy.js': `const key = 'suiprivkey1${'q'.repeat(59)}';`,
     'cluster.env': '# Keep this file private.\nWalrus__ClusterSecret=0123456789\n',
+    'a.env': 'DB_PASSWORD = hunter2',
+    'B.ENV': 'db.password=hunter2',
   };
   for (const [name, text] of Object.entries(secrets)) {
     const files = await readFolder(await temporaryFolder(t, { [name]: text }));
     await assert.rejects(new MemoryGateway().addCollection(files), new RegExp(`"${name}" holds a secret key`));
   }
-  const texture = await readFolder(await temporaryFolder(t, { 'sky.env': '\0\na=' }));
+  const leftOut = { '.envrc': 'a', '.ENV': 'a', '.Env.local': 'a' };
+  const texture = await readFolder(await temporaryFolder(t, { 'sky.env': 'a binary\0texture', ...leftOut }));
   assert.equal((await new MemoryGateway().addCollection(texture)).root.fileCount, 1);
 });
 

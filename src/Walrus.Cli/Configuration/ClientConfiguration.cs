@@ -1,4 +1,5 @@
 using Walrus.Cli.Options;
+using Walrus.Sdk;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -21,7 +22,11 @@ internal sealed record ClientConfiguration(Uri? Gateway, string? KeyFile)
     public static ClientConfiguration Read(string path, string? context)
     {
         if (!File.Exists(path))
-            throw new CommandFailedException($"There is no configuration file '{path}'.", "Choose another one with --config.");
+        {
+            string name = SecretContent.MayBeKey(path) ? "with the given name, which is not shown because it may be a key" : $"'{path}'";
+            throw new CommandFailedException($"There is no configuration file {name}.", "Choose another one with --config.");
+        }
+
         try
         {
             using StreamReader text = new(path);

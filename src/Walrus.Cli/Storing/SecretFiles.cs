@@ -63,8 +63,9 @@ internal static class SecretFiles
             throw new CommandFailedException($"Anyone can read what is stored, and {List(suspects)} may hold secrets.", Advice);
     }
 
-    private static bool IsSuspect(string path) =>
-        IsPrivate(Path.GetFileName(path)) || path.Split(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar).Contains(".git");
+    // Standard input is in no folder, even if the current folder is within .git.
+    private static bool IsSuspect(string path) => path != "-"
+        && (IsPrivate(Path.GetFileName(path)) || Path.GetFullPath(path).Split(Path.DirectorySeparatorChar).Contains(".git"));
 
     private static string List(string[] paths) => string.Join(", ", paths.Take(MaxNamed).Select(static path => $"'{path}'"))
         + (paths.Length > MaxNamed ? $" and {paths.Length - MaxNamed} more" : "");

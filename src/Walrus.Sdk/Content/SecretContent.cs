@@ -18,7 +18,7 @@ internal static partial class SecretContent
     private const byte AccountFlag = 0, ProtocolFlag = 4;
 
     /// <summary>The ignore patterns of files and folders that usually hold secrets, whatever their content looks like.</summary>
-    public static readonly string[] PrivateNames = [".git", ".env", ".env.*"];
+    public static readonly string[] PrivateNames = [".git", ".[eE][nN][vV]", ".[eE][nN][vV].*", ".[eE][nN][vV][rR][cC]"];
 
     /// <summary>
     /// Whether the name of a missing key file may be the key itself, which no message must repeat. In every format, a key is long and
@@ -37,18 +37,20 @@ internal static partial class SecretContent
         byte[] start = ReadSample(content, 0);
         if (path.EndsWith(".key", StringComparison.OrdinalIgnoreCase) && EncryptionKeyFile.Parse(start) is not null)
             return true;
+        string text = TextFile.Decode(start).Trim();
+        if (HasVariables(path, text))
+            return true;
         if (start.AsSpan().StartsWith("PK"u8))
             return IsBackup(content);
-        string text = TextFile.Decode(start).Trim();
-        return IsKey(text) || SuiKey().IsMatch(text) || PrivatePem().IsMatch(text) || S3Secret().IsMatch(text) || HasVariables(path, text);
+        return IsKey(text) || SuiKey().IsMatch(text) || PrivatePem().IsMatch(text) || S3Secret().IsMatch(text);
     }
 
     /// <summary>
-    /// Whether a file such as <c>cluster.env</c> sets variables. Binary textures have that extension too. A plain <c>.env</c> is left to
+    /// Whether a file such as <c>cluster.env</c> is text. Binary textures have that extension too. A plain <c>.env</c> is left to
     /// <see cref="PrivateNames"/>, so that an ignore rule can include it.
     /// </summary>
     private static bool HasVariables(string path, string text) =>
-        Path.GetFileName(path) is not ".env" && Path.GetExtension(path) is ".env" && !Has(text, "\0") && Variable().IsMatch(text);
+        Path.GetFileName(path).Length > ".env".Length && path.EndsWith(".env", StringComparison.OrdinalIgnoreCase) && !Has(text, "\0");
 
     private static bool IsKey(string text)
     {
@@ -59,9 +61,6 @@ internal static partial class SecretContent
     /// <summary>Matches the start of a Sui keystore, which is a JSON array of keys, or an exported key anywhere.</summary>
     [GeneratedRegex("""^\[\s*"A[A-Za-v][A-Za-z0-9+/]{42}"|suiprivkey1[a-z0-9]{59}""")]
     private static partial Regex SuiKey();
-
-    [GeneratedRegex("^(export )?[A-Za-z0-9_]+=", RegexOptions.Multiline)]
-    private static partial Regex Variable();
 
     [GeneratedRegex(@"\.[A-Za-z]{1,8}$")]
     private static partial Regex Extension();

@@ -10,7 +10,7 @@ import { ignoreRules } from './ignore-rules.ts';
 import { fileSource } from './open-file.ts';
 import { refusingKeys } from './secrets.ts';
 
-const IGNORED = ['.git', '.env', '.env.*', '.DS_Store', 'Thumbs.db', IGNORE_FILE];
+const IGNORED = ['.git', '.[eE][nN][vV]', '.[eE][nN][vV].*', '.[eE][nN][vV][rR][cC]', '.DS_Store', 'Thumbs.db', IGNORE_FILE];
 const ENTRIES_AT_ONCE = 16;
 
 export interface ReadFolderOptions {

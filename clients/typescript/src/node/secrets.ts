@@ -35,7 +35,7 @@ function isEncryptionKey(path: string, content: Uint8Array): boolean {
 
 /** Detects a file such as `cluster.env`, but not a binary texture with that extension. A plain `.env` is left to the ignore rules. */
 function hasVariables(path: string, text: string): boolean {
-  return /[^/]\.env$/.test(path) && !text.includes('\0') && /^(?:export )?\w+=/m.test(text);
+  return /[^/]\.env$/i.test(path) && !text.includes('\0');
 }
 
 async function isSecret(source: ContentSource, path: string, start: string): Promise<boolean> {

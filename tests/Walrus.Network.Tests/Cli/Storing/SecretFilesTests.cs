@@ -28,9 +28,12 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
             Write("sui.keystore", $"[\n  \"{Key}\",\n  \"{Key}\"\n]"),
             Write("deploy.js", $"const key = 'suiprivkey1{new string('q', 59)}';"),
             Write("cluster.env", "# Keep this file private.\nWalrus__ClusterSecret=0123456789\n"),
+            Write("a.env", "DB_PASSWORD = hunter2"),
+            Write("B.ENV", "db.password=hunter2"),
+            Write("c.env", "PK=hunter2"),
         ];
 
-        Assert.Equal(10, secrets.Length);
+        Assert.Equal(13, secrets.Length);
         foreach (string file in secrets)
             CliRun.Of("store", file, "--force").AssertFails(1, $"there are secret keys in '{file}'", "--allow-secrets");
         CliRun.Of("store-quilt", "--paths", _folder.Path).AssertFails(1, "there are secret keys in", "Nothing was stored");
@@ -45,6 +48,8 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
     [Theory]
     [InlineData(".env")]
     [InlineData(".env.local")]
+    [InlineData(".ENV")]
+    [InlineData(".envrc")]
     [InlineData(".git/config")]
     public void A_file_that_publishing_leaves_out_is_rejected_by_name(string name)
     {
@@ -59,8 +64,9 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
     public async Task Likely_secrets_in_a_folder_are_left_out_unless_secrets_are_allowed()
     {
         Directory.CreateDirectory(_folder.Of(".git"));
-        foreach (string name in new[] { ".env", ".git/HEAD", "sky.env", "slides.key" })
+        foreach (string name in new[] { ".env", ".git/HEAD", "slides.key" })
             Write(name, "ordinary text");
+        Write("sky.env", "a binary\0texture");
         string wallet = await network.CreateWalletAsync();
         string[] store = ["store-quilt", "--paths", _folder.Path, "--wallet", wallet, "--json"];
 
@@ -88,6 +94,7 @@ public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
 
     [Theory]
     [InlineData("balance --wallet KEY", "takes the name of a key file")]
+    [InlineData("info --config KEY", "There is no configuration file with the given name")]
     [InlineData("info --cluster-secret=KEY", "There is no option '--cluster-secret'.")]
     [InlineData("node rehearse 0 --admin-token-file KEY --url http://127.0.0.1:9", "--admin-token-file does not exist")]
     [InlineData("info --url http://ann:a/KEY@walrus.test", "http://***@walrus.test")]
