@@ -1,5 +1,6 @@
 using System.Xml;
 using System.Xml.Linq;
+using System.Xml.Schema;
 
 namespace Walrus.S3.Protocol.Requests;
 
@@ -51,7 +52,8 @@ internal sealed class XmlShape
         }
     }
 
-    // Serializers add attributes of XML Schema, and some send a grantee's type without its namespace.
-    private static bool IsUnknown(XAttribute attribute) =>
-        attribute is { IsNamespaceDeclaration: false, Name: { NamespaceName: "", LocalName: not "type" } };
+    // Any element may have attributes of XML Schema. Some serializers send a grantee's type in another namespace, or in none.
+    private bool IsUnknown(XAttribute attribute) =>
+        !attribute.IsNamespaceDeclaration && attribute.Name.NamespaceName != XmlSchema.InstanceNamespace
+        && (Name != "Grantee" || attribute.Name is { NamespaceName: "", LocalName: not "type" });
 }

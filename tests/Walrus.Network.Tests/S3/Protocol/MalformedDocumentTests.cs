@@ -28,6 +28,8 @@ public sealed class MalformedDocumentTests(Networks networks)
     [InlineData("lifecycle", On + Expires + "<Filter><![CDATA[logs/]]></Filter>", 1, "MalformedXML", "Filter contains text")]
     [InlineData("lifecycle", On + Expires + "<Filter><And>logs/</And></Filter>", 1, "MalformedXML", "And contains text")]
     [InlineData("lifecycle", On + Expires + "<Filter Prefix='logs/'/>", 1, "MalformedXML", "unknown attribute Prefix")]
+    [InlineData("lifecycle", On + Expires + "<Filter xmlns:s='x' s:Prefix='logs/'/>", 1, "MalformedXML", "unknown attribute {x}Prefix")]
+    [InlineData("lifecycle", On + Expires + "<Filter type='logs/'/>", 1, "MalformedXML", "unknown attribute type")]
     [InlineData("lifecycle", On + Expires + "<Filter/><Filter><Prefix>a</Prefix></Filter>", 1, "MalformedXML", "more than one Filter")]
     [InlineData("lifecycle", On + Expires + "<Prefix><logs/></Prefix>", 1, "MalformedXML", "Prefix has the unknown element logs")]
     [InlineData("lifecycle", On + "<Expiration><Date>01.12.2099</Date></Expiration>", 1, "MalformedXML", "Invalid Date '01.12.2099'")]
@@ -94,7 +96,7 @@ public sealed class MalformedDocumentTests(Networks networks)
         TestBucket bucket = await networks.CreateBucketAsync();
         string document = $"""
             <LifecycleConfiguration xmlns="http://s3.amazonaws.com/doc/2006-03-01/">
-              <Rule> <!-- old logs -->
+              <Rule xmlns:i="http://www.w3.org/2001/XMLSchema-instance" i:type="Rule"> <!-- old logs -->
                 <Filter> <And><Prefix/></And> <Prefix>logs/</Prefix> <Tag><Key/><Value/></Tag> </Filter>
                 {On} <Expiration><Date>{date}</Date></Expiration>
               </Rule>
