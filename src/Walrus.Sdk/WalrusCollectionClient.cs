@@ -70,11 +70,12 @@ public sealed class WalrusCollectionClient
     /// Gets the lifetime of a collection or a single blob, and has the gateway check that the nodes still store each blob. With a trusted
     /// genesis, each blob's end epoch is verified, but its funds and the result of that check are not.
     /// </summary>
-    /// <exception cref="WalrusException">The id is unknown or has expired.</exception>
+    /// <exception cref="WalrusException">The id is unknown or has expired, or the gateway stays too busy for the check.</exception>
     public async Task<CollectionStatus> GetStatusAsync(BlobId id, CancellationToken cancellationToken = default)
     {
         SizedBlob[] blobs = await new ChunkSource(_parts).ListBlobsAsync(id, cancellationToken).ConfigureAwait(false);
-        return await new Holdings(_parts) { Probes = true }.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
+        Holdings probed = new(_parts) { Probes = true, RequiresProbes = true };
+        return await probed.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -21,7 +21,7 @@ export async function findLifetime(
   network: Network,
   blobIds: readonly string[],
   signal: AbortSignal | undefined,
-  options: { probe?: true } = {},
+  options: { probe?: true; required?: true } = {},
 ): Promise<Lifetime | undefined> {
   const { calendar } = await network.getState(signal);
   const holdings = await getHoldings(network.gateway, blobIds, undefined, signal, options);

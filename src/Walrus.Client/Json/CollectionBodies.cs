@@ -10,7 +10,8 @@ internal sealed record HoldingsBody(
     [Description("The largest blob that this gateway stores, if its operator has set a limit."), OmitNull] Amount? MaxBodySize = null,
     [Description("The largest blob that this gateway serves, if its operator has set a limit."), OmitNull] Amount? MaxBlobSize = null,
     [Description("Present if this gateway stores and serves collections with compact packs."), OmitNull] bool? CompactPacks = null,
-    [Description("Present if this gateway stores and serves collections with balanced packs."), OmitNull] bool? BalancedPacks = null)
+    [Description("Present if this gateway stores and serves collections with balanced packs."), OmitNull] bool? BalancedPacks = null,
+    [Description("With probe=true: present, and false, if the gateway was too busy to ask the nodes."), OmitNull] bool? Probed = null)
 {
     public const int MaxBlobs = 100;
 }

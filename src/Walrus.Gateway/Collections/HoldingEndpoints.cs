@@ -112,6 +112,7 @@ internal sealed class HoldingEndpoints(
                 MaxBlobSize = (ulong?)options.Reading.MaxBlobSize,
                 CompactPacks = machine.IsActive(Feature.CompactBlobs) ? true : null,
                 BalancedPacks = machine.IsActive(Feature.BalancedBlobs) ? true : null,
+                Probed = probes && !mayProbe ? false : null,
             };
 
             HoldingBody Describe(BlobId blob) => ToBody(machine.FindHolding(blob, owner), keeping) with

@@ -39,7 +39,7 @@ internal static class LedgerCalls
             [
                 Parameter.Query("blobs", "Up to 100 blob ids, comma-separated.", example: Values.BlobId).Required(),
                 Parameter.Query("owner", "The account whose objects are listed.", example: Values.Address),
-                Parameter.Query("probe", "Also ask the nodes whether they hold each blob. The rate is limited.", Schema.Flag),
+                Parameter.Query("probe", "Also ask the nodes whether they list each blob. The rate is limited: see probed.", Schema.Flag),
             ],
             Found("One entry for each blob, in order.", Content.Json("Holdings"))),
     ];

@@ -87,6 +87,9 @@ internal sealed class Holdings(ClientDependencies parts)
     /// <summary>Whether the gateway also checks each blob on the storage nodes, and marks lost blobs as unreadable.</summary>
     public bool Probes { get; init; }
 
+    /// <summary>Whether to ask again, and finally fail, if the gateway is too busy for that check.</summary>
+    public bool RequiresProbes { get; init; }
+
     /// <summary>Gets the stored copies of each blob, in the given order.</summary>
     public async Task<HoldingsBody> GetAsync(IEnumerable<BlobId> blobs, CancellationToken cancellationToken)
     {
@@ -95,8 +98,8 @@ internal sealed class Holdings(ClientDependencies parts)
         List<HoldingBody> all = [];
         foreach (BlobId[] some in blobs.Chunk(HoldingsBody.MaxBlobs))
         {
-            page = await parts.Gateway.GetAsync<HoldingsBody>($"/v1/holdings?blobs={string.Join(',', some)}{options}", cancellationToken)
-                .ConfigureAwait(false);
+            string path = $"/v1/holdings?blobs={string.Join(',', some)}{options}";
+            page = await parts.Gateway.RequestAsync(limit => GetPageAsync(path, limit), cancellationToken).ConfigureAwait(false);
             if (!page.Blobs.Select(static blob => blob.BlobId).SequenceEqual(some))
                 throw new WalrusException(WalrusError.VerificationFailed, "The gateway reports other blobs than it was asked for.");
             all.AddRange(page.Blobs);
@@ -156,6 +159,15 @@ internal sealed class Holdings(ClientDependencies parts)
         {
             UnreadableBlobs = holdings.Count(static blob => blob.Unreadable is true),
         };
+    }
+
+    private async Task<HoldingsBody> GetPageAsync(string path, CancellationToken cancellationToken)
+    {
+        HoldingsBody page =
+            await parts.Gateway.Ledger.GetJsonAsync(path, ApiJson.Read<HoldingsBody>, cancellationToken).ConfigureAwait(false);
+        return RequiresProbes && page.Probed is false
+            ? throw new WalrusException(WalrusError.Unavailable, "The gateway is busy, and could not check that the nodes have the blobs.")
+            : page;
     }
 
     /// <summary>

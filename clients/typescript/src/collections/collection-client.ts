@@ -39,7 +39,7 @@ export class WalrusCollectionClient {
    */
   async find(collectionId: string, { signal }: CallOptions = {}): Promise<Lifetime | undefined> {
     const blobIds = await findBlobsOf(this.#network, collectionId, signal);
-    return blobIds && findLifetime(this.#network, blobIds, signal, { probe: true });
+    return blobIds && findLifetime(this.#network, blobIds, signal, { probe: true, required: true });
   }
 
   /** Pays for more epochs after the end of its shortest blob, or for those that it lacks to last until a time. */

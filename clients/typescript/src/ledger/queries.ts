@@ -5,7 +5,7 @@ import { MAX_SHARDS, MIN_SHARDS } from '../blobs/geometry.ts';
 import { ANY_BLOB, isBlobId } from '../encoding/ids.ts';
 import * as json from '../encoding/json.ts';
 import { demand, WalrusError } from '../errors.ts';
-import type { Gateway } from '../gateway/gateway.ts';
+import type { Gateway, Query } from '../gateway/gateway.ts';
 import type { BlobEncoding } from '../options.ts';
 
 const HOLDINGS_PER_REQUEST = 100;
@@ -106,19 +106,21 @@ export type OwnedCopy = NonNullable<Holding['owned']>[number];
 
 /**
  * Returns the ledger's information about each blob, in the order of `blobIds`. With `probe`, the gateway also reports which blobs the nodes
- * have lost.
+ * have lost. If it is too busy for that, a `required` probe is repeated, and finally fails.
  */
 export async function getHoldings(
   gateway: Gateway,
   blobIds: readonly string[],
   owner: string | undefined,
   signal: AbortSignal | undefined,
-  { probe }: { probe?: true } = {},
+  { probe, required }: { probe?: true; required?: true } = {},
 ): Promise<Holding[]> {
   const all: Holding[] = [];
   for (const batch of batches(blobIds, HOLDINGS_PER_REQUEST)) {
     const query = { blobs: [...new Set(batch)].join(','), owner, probe };
-    const { blobs, renewalFee } = await gateway.get('v1/holdings', query, holdings, signal);
+    const { blobs, renewalFee } = await (required
+      ? getProbed(gateway, query, signal)
+      : gateway.get('v1/holdings', query, holdings, signal));
     for (const blobId of batch) {
       const found = blobs.find((blob) => blob.blobId === blobId);
       if (!found) throw new WalrusError('VerificationFailed', `The gateway was asked who holds blob ${blobId}, but left it out.`);
@@ -126,6 +128,16 @@ export async function getHoldings(
     }
   }
   return all;
+}
+
+function getProbed(gateway: Gateway, query: Query, signal: AbortSignal | undefined): Promise<ReturnType<typeof holdings>> {
+  const shape = json.record({ renewalFee: json.amount, blobs: json.list(holding), probed: json.optional(json.flag) });
+  return gateway.retries(signal).run(async () => {
+    const answer = await gateway.send('v1/holdings', { query, headers: { Accept: 'application/json' }, signal });
+    const page = await answer.json(shape);
+    if (page.probed !== false) return page;
+    throw new WalrusError('Unavailable', 'The gateway is busy, and could not check that the nodes have the blobs.');
+  });
 }
 
 export function encodingOf(holding: Holding | undefined): BlobEncoding {

@@ -147,4 +147,20 @@ function lossTests(server: TestServer): void {
     });
     await failure(walrus.collections.find(collectionId), 'Unavailable', /1 of its 2 blobs cannot be read/);
   });
+
+  test('find asks again if the gateway skips the probe, and then fails', async () => {
+    const { collectionId } = await server.client().collections.publish({ 'index.html': 'a busy gateway' });
+    let skips = 3;
+    const walrus = server.client({
+      maxAttempts: 2,
+      retryDelay: 0,
+      fetch: async (url, request) => {
+        const response = await fetch(url, request);
+        if (!url.searchParams.has('probe') || skips-- <= 0) return response;
+        return Response.json({ ...((await response.json()) as object), probed: false });
+      },
+    });
+    await failure(walrus.collections.find(collectionId), 'Unavailable', /could not check/);
+    assert.ok(await walrus.collections.find(collectionId));
+  });
 }

@@ -26,6 +26,24 @@ public sealed class CollectionStatusTests(LiveNetwork live)
         (await live.RunAsync("collection", "status", $"{id}")).AssertDone();
     }
 
+    [Fact]
+    public async Task Status_asks_again_if_the_gateway_skips_the_probe_and_then_fails()
+    {
+        BlobId id = await PublishAsync(live, "a busy gateway");
+        int skips = 3;
+        using Meddler gateway = new(await live.CreateHandlerAsync(), (request, body) =>
+            request.RequestUri!.Query.Contains("probe=true", StringComparison.Ordinal) && skips-- > 0
+                ? [.. "{\"probed\":false,"u8, .. body.AsSpan(1)]
+                : body);
+        using HttpClient http = new(gateway) { BaseAddress = (await live.GetAsync()).Gateway.BaseAddress };
+        using WalrusClient walrus = new(http, new() { MaxAttempts = 2, RetryDelay = TimeSpan.FromMilliseconds(1) });
+
+        WalrusException busy = await Assert.ThrowsAsync<WalrusException>(() => walrus.Collections.GetStatusAsync(id));
+        Assert.Contains("could not check", busy.Message, StringComparison.Ordinal);
+        Assert.Equal(0, (await walrus.Collections.GetStatusAsync(id)).UnreadableBlobs);
+        Assert.Equal(-1, skips);
+    }
+
     [Fact, Scenario]
     public async Task Status_with_a_genesis_says_what_the_proofs_do_not_show()
     {

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Walrus.Client.Collections;
@@ -203,6 +205,31 @@ public sealed partial class CollectionRouteTests
         var limited = JsonElement.Parse(await gateway.Http.GetStringAsync(new Uri(path, UriKind.Relative)));
         Assert.Equal("5000 4000", $"{limited.GetProperty("maxBodySize")} {limited.GetProperty("maxBlobSize")}");
         Assert.DoesNotMatch("maxB", (await GetAsync(path)).Text);
+    }
+
+    [Fact]
+    [LinuxOnly]
+    public async Task The_holdings_response_says_if_the_probe_was_skipped()
+    {
+        await using SocketGateway gateway = await SocketGateway.StartAsync(fixture.Network);
+        Uri url = new(gateway.Http.BaseAddress!, $"/v1/holdings?probe=true&blobs={string.Join(',', new BlobId[100])}");
+        Assert.DoesNotContain("probed", await gateway.Http.GetStringAsync(url), StringComparison.Ordinal);
+
+        // Each client stays within its own budget, but together they exceed the shared one five times.
+        Assert.Contains(true, await Task.WhenAll(Enumerable.Range(2, 16).Select(IsSkippedAsync)));
+
+        async Task<bool> IsSkippedAsync(int client)
+        {
+            using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(IPAddress.Parse($"127.0.0.{client}"), 0));
+            await socket.ConnectAsync(IPAddress.Loopback, url.Port);
+            using SocketsHttpHandler handler = new() { ConnectCallback = (_, _) => new(new NetworkStream(socket)) };
+            using HttpClient http = new(handler);
+            bool isSkipped = false;
+            for (int i = 0; i < 20; i++)
+                isSkipped |= (await http.GetStringAsync(url)).Contains("\"probed\":false", StringComparison.Ordinal);
+            return isSkipped;
+        }
     }
 
     [Fact]
