@@ -67,8 +67,8 @@ public sealed class WalrusCollectionClient
         _parts.Gateway.GetOriginAsync(id.ToString(), cancellationToken);
 
     /// <summary>
-    /// Gets the lifetime of a collection or a single blob, and has the gateway check that the nodes still store each blob. With a trusted
-    /// genesis, each blob's end epoch is verified, but its funds and the result of that check are not.
+    /// Gets the lifetime of a collection or a single blob, and has the gateway check that enough nodes list each blob, but not that their
+    /// disks are intact. With a trusted genesis, each blob's end epoch is verified, but not its funds or the result of that check.
     /// </summary>
     /// <exception cref="WalrusException">The id is unknown or has expired, or the gateway stays too busy for the check.</exception>
     public async Task<CollectionStatus> GetStatusAsync(BlobId id, CancellationToken cancellationToken = default)
@@ -269,7 +269,7 @@ public sealed record CollectionStatus(
     int Blobs, int MissingBlobs, Epoch EndEpoch, DateTimeOffset ExpiresOn, bool IsPermanent, KeptStatus? Kept)
 {
     /// <summary>
-    /// The number of blobs that are paid for, but that too few nodes can deliver now. <see cref="WalrusCollectionClient.GetStatusAsync"/>
+    /// The number of blobs that are paid for, but that too few nodes list now. <see cref="WalrusCollectionClient.GetStatusAsync"/>
     /// checks this.
     /// </summary>
     public int UnreadableBlobs { get; init; }

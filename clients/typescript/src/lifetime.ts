@@ -16,7 +16,7 @@ export interface Lifetime {
   readonly keptUntil: Date | undefined;
 }
 
-/** With `probe`, it fails if too few nodes can deliver a blob that the ledger lists. */
+/** With `probe`, it fails if too few nodes list a blob that is paid for. */
 export async function findLifetime(
   network: Network,
   blobIds: readonly string[],

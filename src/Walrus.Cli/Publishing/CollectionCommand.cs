@@ -87,7 +87,7 @@ internal static class CollectionCommand
     private static Command CreateStatus(CommandConsole console)
     {
         Argument<string> id = Id();
-        Command command = new("status", "Checks that a collection or a kept blob can be read, and shows how long it lasts.") { id };
+        Command command = new("status", "Shows a collection's lifetime. Checks that enough nodes list its blobs, not their disks.") { id };
         ClientOptions client = new(AccountUse.Reads);
         return client.Runs(command, console, async (session, parsed, cancellationToken) =>
         {

@@ -35,7 +35,8 @@ export class WalrusCollectionClient {
 
   /**
    * How long its shortest blob lasts. Undefined if the collection does not exist, or a part of it has expired.
-   * It fails with `Unavailable` if the gateway finds that too few nodes can deliver a blob. No proof covers that check.
+   * It fails with `Unavailable` if too few nodes list a blob, or the gateway stays too busy to ask them.
+   * That check reads no data, so it misses damage on their disks, and no proof covers it.
    */
   async find(collectionId: string, { signal }: CallOptions = {}): Promise<Lifetime | undefined> {
     const blobIds = await findBlobsOf(this.#network, collectionId, signal);

@@ -44,6 +44,10 @@ public sealed class CollectionStatusTests(LiveNetwork live)
         Assert.Equal(-1, skips);
     }
 
+    [Fact]
+    public void The_help_says_what_the_status_does_not_check() =>
+        Assert.Matches(@"not\s+their\s+disks", CliRun.Of("collection", "status", "--help").Out);
+
     [Fact, Scenario]
     public async Task Status_with_a_genesis_says_what_the_proofs_do_not_show()
     {
