@@ -2,7 +2,7 @@
 var Z=class extends Error{name="WalrusError";code;status;reason;retryAfter;mayHavePaid=!1;idempotencyKey;constructor(t,n,r={}){
 super(n,r),this.code=t,this.status=r.status,this.reason=r.reason,this.retryAfter=r.retryAfter}get isTransient(){return this.
 code==="Unavailable"||this.code==="StaleState"}};var yt=class extends Error{};function lt(e,t){if(!e)throw new yt(t)}function xn(e,t,n){try{return n()}catch(r){throw r instanceof yt?new Z(e,`${t} is\
- invalid: ${r.message}.`,{cause:r}):r}}function kt(e,t,n){if(!Number.isSafeInteger(t)||t<n)throw new RangeError(`${e} mu\
+ invalid: ${r.message}.`,{cause:r}):r}}function Lt(e,t,n){if(!Number.isSafeInteger(t)||t<n)throw new RangeError(`${e} mu\
 st be a whole number from ${n} up, not ${t}.`)}var zr=/^[\w-]{42}[AEIMQUYcgkosw048]$/,Xr=/^0x[0-9a-f]{64}$/,Hs="A".repeat(43);function En(e){return zr.test(e)}function An(e){
 return Xr.test(e)}function Re(e){if(!/^0x[0-9a-fA-F]{1,64}$/.test(e))throw new TypeError(`Invalid id ${JSON.stringify(e)}: an object or si\
 te id is 0x and up to 64 hexadecimal digits.`);return`0x${e.slice(2).toLowerCase().padStart(64,"0")}`}function Tn(e){return Uint8Array.fromBase64(e,{alphabet:"base64url"})}function Bn(e){return`0x${e.toHex()}`}function On(e){
@@ -11,9 +11,9 @@ return(n,r)=>(lt(typeof n=="string"&&e(n),`${r} is not ${t}`),n)}var z=Pt(()=>!0
 An,"an object id"),Kr=Pt(e=>/^\d{1,20}$/.test(e),"a decimal string"),Qr=Pt(e=>!Number.isNaN(Date.parse(e)),"a time"),X=(e,t)=>BigInt(
 Kr(e,t)),_e=(e,t)=>Date.parse(Qr(e,t)),K=(e,t)=>(lt(typeof e=="number"&&Number.isSafeInteger(e)&&e>=0,`${t} is not a who\
 le number`),e),at=(e,t)=>(lt(typeof e=="boolean",`${t} is neither true nor false`),e);function H(e){return(t,n)=>t==null?
-void 0:e(t,n)}function nt(e){return(t,n)=>(lt(Array.isArray(t),`${n} is not a list`),t.map(r=>e(r,`an item of ${n}`)))}var Gt=(e,t)=>(lt(
+void 0:e(t,n)}function nt(e){return(t,n)=>(lt(Array.isArray(t),`${n} is not a list`),t.map(r=>e(r,`an item of ${n}`)))}var Vt=(e,t)=>(lt(
 typeof e=="object"&&e!==null&&!Array.isArray(e),`${t} is not an object`),new Map(Object.entries(e)));function _(e){return(t,n)=>{
-let r=Gt(t,n);return Object.fromEntries(Object.entries(e).map(([o,s])=>[o,s(r.get(o),o)]))}}function Sn(e,t){let n=0;for(let r of e)n+=t(r);return n}var Jr=new TextEncoder;function Yt(e){return Jr.encode(e)}function Tt(e){let t=new Uint8Array(Sn(e,r=>r.length)),n=0;for(let r of e)
+let r=Vt(t,n);return Object.fromEntries(Object.entries(e).map(([o,s])=>[o,s(r.get(o),o)]))}}function Sn(e,t){let n=0;for(let r of e)n+=t(r);return n}var Jr=new TextEncoder;function Yt(e){return Jr.encode(e)}function Tt(e){let t=new Uint8Array(Sn(e,r=>r.length)),n=0;for(let r of e)
 t.set(r,n),n+=r.length;return t}function jn(e){return crypto.getRandomValues(new Uint8Array(e))}var Qs={start:0,end:Number.POSITIVE_INFINITY};async function Rn(e,t=Number.POSITIVE_INFINITY){let n=[],r=0;for await(let o of e){if(r+=o.length,r>t)throw new Z("Verif\
 icationFailed",`The gateway's response has more than ${t} bytes.`);n.push(o)}return Tt(n)}var to=16<<20,eo=65536,no=500,ro=_({error:_({message:z,details:nt(_({reason:H(z)}))})}),Zt=class{status;headers;#e;#t;#n;constructor(t,n,r){
 this.status=t.status,this.headers=t.headers,this.#e=t.body,this.#t=n,this.#n=r}async*parts(){let t=this.#e?.getReader(),
@@ -38,8 +38,8 @@ max(this.#t*2**(this.#o-1),t.retryAfter??0);await vn(Math.min(n,_n),this.#n)}#a(
 1?!1:(this.#r??=Date.now(),Date.now()-this.#r<co)}async run(t){for(;;)try{return await t()}catch(n){await this.pauseAfter(
 n)}}};async function vn(e,t){t?.throwIfAborted(),await new Promise(n=>{let r=()=>{clearTimeout(o),t?.removeEventListener(
 "abort",r),n()},o=setTimeout(r,e);t?.addEventListener("abort",r)}),t?.throwIfAborted()}var fo=4<<20,Kt=class{maxAttempts;url;#e;#t;#n;constructor(t,n){this.url=uo(t),this.maxAttempts=n.maxAttempts??4,this.#e=
-n.retryDelay??1e3,this.#t=n.timeout??1e5,this.#n=(r,o)=>(n.fetch??fetch)(r,o),kt("maxAttempts",this.maxAttempts,1),kt("r\
-etryDelay",this.#e,0),kt("timeout",this.#t,1)}retries(t){return new Xt(this.maxAttempts,this.#e,t)}async send(t,n){let r=new URL(
+n.retryDelay??1e3,this.#t=n.timeout??1e5,this.#n=(r,o)=>(n.fetch??fetch)(r,o),Lt("maxAttempts",this.maxAttempts,1),Lt("r\
+etryDelay",this.#e,0),Lt("timeout",this.#t,1)}retries(t){return new Xt(this.maxAttempts,this.#e,t)}async send(t,n){let r=new URL(
 t,this.url);for(let[d,h]of Object.entries(n.query??{}))h!==void 0&&r.searchParams.set(d,String(h));let o=new Headers(n.headers),
 s=new zt(this.url.origin,n.signal),i={method:n.method??"GET",headers:o,body:n.body??null,signal:s.signal},c=Math.round(this.#t*
 (1+(n.work??0)/fo)),f=await s.wait(()=>this.#n(r,i),c),l=new Zt(f,s,this.#t);if(!f.ok)throw await l.toError();return l}get(t,n,r,o){
@@ -60,18 +60,18 @@ withdrawEpoch:H(K),withdrawableEpoch:K,canVote:at,votes:nt(_({proposal:st})),war
 lo),after:H(st)});async function ve(e,t,n,r){let o=[],s;do{let i=await e.get(`v1/ledger/accounts/${t}/stakes`,{limit:1e3,
 after:s,minHeight:n},ho,r);if(i.after!==void 0&&s!==void 0&&i.after<=s)throw new Z("VerificationFailed","The gateway's l\
 ist does not end.");o.push(...i.stakes),s=i.after}while(s!==void 0);return o}function Nn({canVote:e,votes:t},n){return e&&
-t.every(r=>r.proposal!==n)}var po=_({proposals:nt(_({id:st,title:z,details:z,isPassing:at}))});async function Ln(e,t,n){
+t.every(r=>r.proposal!==n)}var po=_({proposals:nt(_({id:st,title:z,details:z,isPassing:at}))});async function kn(e,t,n){
 return(await e.get("v1/ledger/proposals",{minHeight:t},po,n)).proposals}var yo=_({nodes:nt(_({id:st,name:z,account:st}))});
 async function Jt(e,t){return(await e.get("v1/ledger/nodes",{},yo,t)).nodes}var mo=_({nodes:nt(_({id:st,warnings:nt(_({message:z}))}))});
-async function kn(e,t,n){return(await e.get("v1/ledger/yields",{},mo,n)).nodes.find(({id:o})=>o===t)?.warnings.map(({message:o})=>o)??
+async function Ln(e,t,n){return(await e.get("v1/ledger/yields",{},mo,n)).nodes.find(({id:o})=>o===t)?.warnings.map(({message:o})=>o)??
 []}function Un(e){return Ot/1000n+3n*(e?.storeFee??0n)}var wo=_({networkId:st,epoch:K,epochStart:H(_e),epochDurationMs:K,maxEpochsAhead:K,nShards:K,prices:_({storagePricePerUnit:X,
 readPricePerMib:H(X)}),head:_({time:_e}),fees:H(_({storeFee:X,defaultMaxFee:X}))});function Pn(e,t){let n=(r,o)=>{let s=wo(
 r,o);return lt(s.nShards>=4&&s.nShards<=1e3,`no network has ${s.nShards} shards`),lt(s.epochDurationMs>0&&s.maxEpochsAhead>
 0,"the network has no epochs"),s};return e.get("v1/ledger/info",{},n,t)}var bo=_({balance:X,nonce:K});async function $n(e,t,n,r){
 try{return await e.get(`v1/ledger/accounts/${t}`,{limit:1,minHeight:n},bo,r)}catch(o){if(o instanceof Z&&o.reason==="ACC\
-OUNT_NOT_FOUND")return;throw o}}var go=(e,t)=>new Map([...Gt(e??{},t)].map(([n,r])=>[n,z(r,"an attribute")])),Ne=_({id:st,
-blobId:Ie,certifiedEpoch:H(K),deletable:at,storage:_({endEpoch:K,storageSize:X}),attributes:go});function Le(e,t,n){let r=(o,s)=>{
-let i=Gt(o,s);if(i.get("type")==="sharedBlob")return Ne(i.get("blob"),"blob");if(i.get("type")==="blob")return Ne(o,s);throw new Z(
+OUNT_NOT_FOUND")return;throw o}}var go=(e,t)=>new Map([...Vt(e??{},t)].map(([n,r])=>[n,z(r,"an attribute")])),Ne=_({id:st,
+blobId:Ie,certifiedEpoch:H(K),deletable:at,storage:_({endEpoch:K,storageSize:X}),attributes:go});function ke(e,t,n){let r=(o,s)=>{
+let i=Vt(o,s);if(i.get("type")==="sharedBlob")return Ne(i.get("blob"),"blob");if(i.get("type")==="blob")return Ne(o,s);throw new Z(
 "NotFound",`Object ${t} is not a blob.`)};return e.get(`v1/ledger/objects/${t}`,{},r,n)}var xi=_({objects:nt(Ne),after:H(
 st)});var xo=_({blobId:Ie,endEpoch:H(K),encodingType:H(z),unreadable:H(at),permanentEndEpoch:H(K),owned:H(nt(_({objectId:st,endEpoch:K,
 deletable:at,contentType:H(z)}))),kept:H(_({objectId:st,endEpoch:K,funds:X,fundedUntilEpoch:K}))}),Ei=_({renewalFee:X,blobs:nt(
@@ -83,14 +83,14 @@ Yt(t))}hash(t){return this.fixed(Uint8Array.fromHex(t))}blobId(t){return this.fi
 On(t))}vector(t,n){this.uleb(t.length);for(let r of t)n(r);return this}toBytes(){return this.#e.slice(0,this.#t)}#n(t,n){
 let r=BigInt(t),o=[];for(;o.length<n;r>>=8n)o.push(Number(r&255n));if(r!==0n)throw new RangeError(`${t} does not fit an \
 unsigned integer of ${8*n} bits.`);return this.fixed(o)}};function te(e){return e instanceof Uint8Array||ArrayBuffer.isView(e)&&e.constructor.name==="Uint8Array"&&"BYTES_PER_ELEM\
-ENT"in e&&e.BYTES_PER_ELEMENT===1}var Ft=e=>e?`"${e}" `:"",ke=(e,t)=>Object.prototype.hasOwnProperty.call(e,t);function it(e,t=""){
+ENT"in e&&e.BYTES_PER_ELEMENT===1}var Ft=e=>e?`"${e}" `:"",Le=(e,t)=>Object.prototype.hasOwnProperty.call(e,t);function it(e,t=""){
 if(typeof e!="number")throw new TypeError(Ft(t)+"expected number, got "+typeof e);if(!Number.isSafeInteger(e)||e<0)throw new RangeError(
 Ft(t)+"expected integer >= 0, got "+e);return e}function Mn(e,t=""){if(typeof e!="boolean")throw new TypeError(Ft(t)+"expected boolean, got type="+typeof e);return e}function rt(e,t,n=""){
 if(te(e)&&(t===void 0||e.length===t))return e;t!==void 0&&it(t,"length");let r=te(e),o=t!==void 0?` of length ${t}`:"",s=r?
 `length=${e.length}`:`type=${typeof e}`,i=Ft(n)+"expected Uint8Array"+o+", got "+s;throw r?new RangeError(i):new TypeError(
 i)}function Ue(e){return Uint8Array.from(rt(e))}var Eo=(e,t)=>{if(e===null||typeof e!="object"||Array.isArray(e)||Object.prototype.toString.call(e)!=="[object Object]")
 throw new TypeError(Ft(t==="object"?"":t)+"expected object, got type="+typeof e)},Fn=(e,t)=>{if(Eo(e,t),ArrayBuffer.isView(
-e))throw new TypeError(`"${t}" expected object, got ArrayBuffer view`);if(ke(e,"__proto__"))throw new TypeError(`"${t}._\
+e))throw new TypeError(`"${t}" expected object, got ArrayBuffer view`);if(Le(e,"__proto__"))throw new TypeError(`"${t}._\
 _proto__" is not allowed`)};function jt(e,t=!0){if(t!==!0&&t!==!1)throw new TypeError('"checkFinished" expected boolean,\
  got type='+typeof t);if(e.destroyed)throw new Error("hash was destroyed");if(t&&e.finished)throw new Error("digest() wa\
 s already called")}function ee(e,t){rt(e,void 0,"output");let n=t.outputLen;if(!(e.length>=n))throw new RangeError('"out\
@@ -106,16 +106,16 @@ s=0;o<n;o++,s+=2){let i=qn(e.charCodeAt(s)),c=qn(e.charCodeAt(s+1));if(i===void 
 'hex string expected, got non-hex character "'+f+'" at index '+s)}r[o]=i*16+c}return r}function $e(...e){let t=0;for(let r=0;r<e.length;r++){let o=e[r];rt(o),t+=o.length}let n=new Uint8Array(t);for(let r=0,o=0;r<
 e.length;r++){let s=e[r];n.set(s,o),o+=s.length}return n}function Wn(e,t,n="opts",r=[]){Fn(e,"defaults"),t!==void 0&&Fn(t,n);let o=Object.assign(Object.create(null),e,t);if(t===
 void 0)return o;let s=Object.getPrototypeOf(t);if((s===Object.prototype||s===null)&&Object.getOwnPropertyNames(t).length===
-Object.keys(t).length)return o;for(let i of r.concat(Object.keys(e)))if(ke(t,i))Object.prototype.propertyIsEnumerable.call(
-t,i)||(o[i]=t[i]);else if(i in t){for(let c=s;c!==null;c=Object.getPrototypeOf(c))if(ke(c,i)){if(c===Object.prototype)break;
+Object.keys(t).length)return o;for(let i of r.concat(Object.keys(e)))if(Le(t,i))Object.prototype.propertyIsEnumerable.call(
+t,i)||(o[i]=t[i]);else if(i in t){for(let c=s;c!==null;c=Object.getPrototypeOf(c))if(Le(c,i)){if(c===Object.prototype)break;
 throw new TypeError(`"${i}" option must be an own property`)}}return o}function Fe(e,t,n,r=!1){let o=Uint8Array.prototype,s=Object.getPrototypeOf,i=ArrayBuffer.isView,c=Object.prototype.hasOwnProperty,
 f=Object.getOwnPropertyDescriptor(s(o),Symbol.toStringTag).get;return Object.freeze(Object.assign((d,h)=>r&&h!==void 0||
 !i(d)||s(d)!==o||f.call(d)!=="Uint8Array"||c.call(d,"length")||c.call(d,"buffer")||c.call(d,"byteOffset")||c.call(d,"byt\
 eLength")||d.length>t?e(d,h):n(d,d.length),e))}function Bo(e,t,n){let r=t(void 0);return e.outputLen=r.outputLen,e.blockLen=
 r.blockLen,e.canXOF=r.canXOF,e.create=o=>t(o),n&&Object.assign(e,n),Object.freeze(e)}function ae(e,t){return Bo((r,o)=>{
-let s=e(o);try{return s.update(r).digest()}catch(i){throw s.destroy(),i}},e,t)}function Vn(e=32){it(e,"bytesLength");let t=typeof globalThis=="object"?globalThis.crypto:null;if(typeof t?.getRandomValues!=
+let s=e(o);try{return s.update(r).digest()}catch(i){throw s.destroy(),i}},e,t)}function Gn(e=32){it(e,"bytesLength");let t=typeof globalThis=="object"?globalThis.crypto:null;if(typeof t?.getRandomValues!=
 "function")throw new Error("crypto.getRandomValues must be defined");if(e>65536)throw new RangeError(`"bytesLength" expe\
-cted <= 65536, got ${e}`);return t.getRandomValues(new Uint8Array(e))}var Gn=e=>({oid:Uint8Array.from([6,9,96,134,72,1,101,
+cted <= 65536, got ${e}`);return t.getRandomValues(new Uint8Array(e))}var Vn=e=>({oid:Uint8Array.from([6,9,96,134,72,1,101,
 3,4,2,e])});var Yn=(()=>{let e="0123456789abcdefea489fd61c02b753b8c052fdae3671947931dcbe265a40f8905724afe1bc683d2c6a0b834d75fe19c51f\
 ed4a0763928bdb7ec13950f4862a6fe9b308c2d714a5a2847615fb9e3cd0",t=new Uint8Array(256);for(let n=0;n<256;n++)t[n]=parseInt(
 e[n%160],16);return t})();var Oo=e=>e/2**32|0,So=e=>e>>>0;function Zn(e,t,n,r){let o=Oo(n),s=So(n);e.setUint32(t,r?s:o,r),e.setUint32(t+4,r?o:s,r)}var ce=class{blockLen;outputLen;canXOF=!1;padOffset;isLE;buffer;view;finished=!1;length=0;pos=0;destroyed=!1;constructor(t,n,r,o){
@@ -154,36 +154,36 @@ salt:s}=t,i=0;r!==void 0&&(rt(r,void 0,"key"),i=r.length);let c=this.S;if(c[0]^=
 let f=ne(Ue(s));for(let l=0;l<4;l++)c[8+l]^=oe(f[l])}if(o!==void 0){let f=ne(Ue(o));for(let l=0;l<4;l++)c[12+l]^=oe(f[l])}
 if(r!==void 0){let f=new Uint8Array(this.blockLen);f.set(r),this.update(f),gt(f)}}get(){return this.S}compress(t,n,r){let o=this.
 length,s=this.S,i=s[0],c=s[1],f=s[2],l=s[3],d=s[4],h=s[5],p=s[6],T=s[7],O=s[8],I=s[9],E=s[10],P=s[11],F=s[12],A=s[13],y=s[14],
-w=s[15],b=J[0],L=J[1],v=J[2],k=J[3],R=J[4],j=J[5],N=J[6],U=J[7],$=J[8]^(o|0),q=J[9]^(o/4294967296|0),m=J[10],x=J[11],B=r?
-~J[12]:J[12],S=r?~J[13]:J[13],M=J[14],C=J[15],u=0,a=0,g=0,G=Ro;for(let Y=0;Y<192;Y+=16)g=G[Y],a=i+O|0,u=+(a>>>0<i>>>0),i=
-a+t[n+g]|0,u=u+ +(i>>>0<a>>>0)|0,c=((c+I|0)+t[n+g+1]|0)+u|0,u=q^c,a=$^i,q=a,$=u,a=b+$|0,L=(L+q|0)+ +(a>>>0<b>>>0)|0,b=a,
-u=I^L,a=O^b,I=u>>>24|a<<8,O=u<<8|a>>>24,g=G[Y+1],a=i+O|0,u=+(a>>>0<i>>>0),i=a+t[n+g]|0,u=u+ +(i>>>0<a>>>0)|0,c=((c+I|0)+
-t[n+g+1]|0)+u|0,u=q^c,a=$^i,q=u>>>16|a<<16,$=u<<16|a>>>16,a=b+$|0,L=(L+q|0)+ +(a>>>0<b>>>0)|0,b=a,u=I^L,a=O^b,I=u<<1|a>>>
-31,O=u>>>31|a<<1,g=G[Y+2],a=f+E|0,u=+(a>>>0<f>>>0),f=a+t[n+g]|0,u=u+ +(f>>>0<a>>>0)|0,l=((l+P|0)+t[n+g+1]|0)+u|0,u=x^l,a=
-m^f,x=a,m=u,a=v+m|0,k=(k+x|0)+ +(a>>>0<v>>>0)|0,v=a,u=P^k,a=E^v,P=u>>>24|a<<8,E=u<<8|a>>>24,g=G[Y+3],a=f+E|0,u=+(a>>>0<f>>>
-0),f=a+t[n+g]|0,u=u+ +(f>>>0<a>>>0)|0,l=((l+P|0)+t[n+g+1]|0)+u|0,u=x^l,a=m^f,x=u>>>16|a<<16,m=u<<16|a>>>16,a=v+m|0,k=(k+
-x|0)+ +(a>>>0<v>>>0)|0,v=a,u=P^k,a=E^v,P=u<<1|a>>>31,E=u>>>31|a<<1,g=G[Y+4],a=d+F|0,u=+(a>>>0<d>>>0),d=a+t[n+g]|0,u=u+ +(d>>>
+w=s[15],b=J[0],k=J[1],v=J[2],L=J[3],R=J[4],j=J[5],N=J[6],U=J[7],$=J[8]^(o|0),q=J[9]^(o/4294967296|0),m=J[10],x=J[11],B=r?
+~J[12]:J[12],S=r?~J[13]:J[13],M=J[14],C=J[15],u=0,a=0,g=0,V=Ro;for(let Y=0;Y<192;Y+=16)g=V[Y],a=i+O|0,u=+(a>>>0<i>>>0),i=
+a+t[n+g]|0,u=u+ +(i>>>0<a>>>0)|0,c=((c+I|0)+t[n+g+1]|0)+u|0,u=q^c,a=$^i,q=a,$=u,a=b+$|0,k=(k+q|0)+ +(a>>>0<b>>>0)|0,b=a,
+u=I^k,a=O^b,I=u>>>24|a<<8,O=u<<8|a>>>24,g=V[Y+1],a=i+O|0,u=+(a>>>0<i>>>0),i=a+t[n+g]|0,u=u+ +(i>>>0<a>>>0)|0,c=((c+I|0)+
+t[n+g+1]|0)+u|0,u=q^c,a=$^i,q=u>>>16|a<<16,$=u<<16|a>>>16,a=b+$|0,k=(k+q|0)+ +(a>>>0<b>>>0)|0,b=a,u=I^k,a=O^b,I=u<<1|a>>>
+31,O=u>>>31|a<<1,g=V[Y+2],a=f+E|0,u=+(a>>>0<f>>>0),f=a+t[n+g]|0,u=u+ +(f>>>0<a>>>0)|0,l=((l+P|0)+t[n+g+1]|0)+u|0,u=x^l,a=
+m^f,x=a,m=u,a=v+m|0,L=(L+x|0)+ +(a>>>0<v>>>0)|0,v=a,u=P^L,a=E^v,P=u>>>24|a<<8,E=u<<8|a>>>24,g=V[Y+3],a=f+E|0,u=+(a>>>0<f>>>
+0),f=a+t[n+g]|0,u=u+ +(f>>>0<a>>>0)|0,l=((l+P|0)+t[n+g+1]|0)+u|0,u=x^l,a=m^f,x=u>>>16|a<<16,m=u<<16|a>>>16,a=v+m|0,L=(L+
+x|0)+ +(a>>>0<v>>>0)|0,v=a,u=P^L,a=E^v,P=u<<1|a>>>31,E=u>>>31|a<<1,g=V[Y+4],a=d+F|0,u=+(a>>>0<d>>>0),d=a+t[n+g]|0,u=u+ +(d>>>
 0<a>>>0)|0,h=((h+A|0)+t[n+g+1]|0)+u|0,u=S^h,a=B^d,S=a,B=u,a=R+B|0,j=(j+S|0)+ +(a>>>0<R>>>0)|0,R=a,u=A^j,a=F^R,A=u>>>24|a<<
-8,F=u<<8|a>>>24,g=G[Y+5],a=d+F|0,u=+(a>>>0<d>>>0),d=a+t[n+g]|0,u=u+ +(d>>>0<a>>>0)|0,h=((h+A|0)+t[n+g+1]|0)+u|0,u=S^h,a=
-B^d,S=u>>>16|a<<16,B=u<<16|a>>>16,a=R+B|0,j=(j+S|0)+ +(a>>>0<R>>>0)|0,R=a,u=A^j,a=F^R,A=u<<1|a>>>31,F=u>>>31|a<<1,g=G[Y+
+8,F=u<<8|a>>>24,g=V[Y+5],a=d+F|0,u=+(a>>>0<d>>>0),d=a+t[n+g]|0,u=u+ +(d>>>0<a>>>0)|0,h=((h+A|0)+t[n+g+1]|0)+u|0,u=S^h,a=
+B^d,S=u>>>16|a<<16,B=u<<16|a>>>16,a=R+B|0,j=(j+S|0)+ +(a>>>0<R>>>0)|0,R=a,u=A^j,a=F^R,A=u<<1|a>>>31,F=u>>>31|a<<1,g=V[Y+
 6],a=p+y|0,u=+(a>>>0<p>>>0),p=a+t[n+g]|0,u=u+ +(p>>>0<a>>>0)|0,T=((T+w|0)+t[n+g+1]|0)+u|0,u=C^T,a=M^p,C=a,M=u,a=N+M|0,U=
-(U+C|0)+ +(a>>>0<N>>>0)|0,N=a,u=w^U,a=y^N,w=u>>>24|a<<8,y=u<<8|a>>>24,g=G[Y+7],a=p+y|0,u=+(a>>>0<p>>>0),p=a+t[n+g]|0,u=u+
+(U+C|0)+ +(a>>>0<N>>>0)|0,N=a,u=w^U,a=y^N,w=u>>>24|a<<8,y=u<<8|a>>>24,g=V[Y+7],a=p+y|0,u=+(a>>>0<p>>>0),p=a+t[n+g]|0,u=u+
 +(p>>>0<a>>>0)|0,T=((T+w|0)+t[n+g+1]|0)+u|0,u=C^T,a=M^p,C=u>>>16|a<<16,M=u<<16|a>>>16,a=N+M|0,U=(U+C|0)+ +(a>>>0<N>>>0)|
-0,N=a,u=w^U,a=y^N,w=u<<1|a>>>31,y=u>>>31|a<<1,g=G[Y+8],a=i+E|0,u=+(a>>>0<i>>>0),i=a+t[n+g]|0,u=u+ +(i>>>0<a>>>0)|0,c=((c+
+0,N=a,u=w^U,a=y^N,w=u<<1|a>>>31,y=u>>>31|a<<1,g=V[Y+8],a=i+E|0,u=+(a>>>0<i>>>0),i=a+t[n+g]|0,u=u+ +(i>>>0<a>>>0)|0,c=((c+
 P|0)+t[n+g+1]|0)+u|0,u=C^c,a=M^i,C=a,M=u,a=R+M|0,j=(j+C|0)+ +(a>>>0<R>>>0)|0,R=a,u=P^j,a=E^R,P=u>>>24|a<<8,E=u<<8|a>>>24,
-g=G[Y+9],a=i+E|0,u=+(a>>>0<i>>>0),i=a+t[n+g]|0,u=u+ +(i>>>0<a>>>0)|0,c=((c+P|0)+t[n+g+1]|0)+u|0,u=C^c,a=M^i,C=u>>>16|a<<
-16,M=u<<16|a>>>16,a=R+M|0,j=(j+C|0)+ +(a>>>0<R>>>0)|0,R=a,u=P^j,a=E^R,P=u<<1|a>>>31,E=u>>>31|a<<1,g=G[Y+10],a=f+F|0,u=+(a>>>
+g=V[Y+9],a=i+E|0,u=+(a>>>0<i>>>0),i=a+t[n+g]|0,u=u+ +(i>>>0<a>>>0)|0,c=((c+P|0)+t[n+g+1]|0)+u|0,u=C^c,a=M^i,C=u>>>16|a<<
+16,M=u<<16|a>>>16,a=R+M|0,j=(j+C|0)+ +(a>>>0<R>>>0)|0,R=a,u=P^j,a=E^R,P=u<<1|a>>>31,E=u>>>31|a<<1,g=V[Y+10],a=f+F|0,u=+(a>>>
 0<f>>>0),f=a+t[n+g]|0,u=u+ +(f>>>0<a>>>0)|0,l=((l+A|0)+t[n+g+1]|0)+u|0,u=q^l,a=$^f,q=a,$=u,a=N+$|0,U=(U+q|0)+ +(a>>>0<N>>>
-0)|0,N=a,u=A^U,a=F^N,A=u>>>24|a<<8,F=u<<8|a>>>24,g=G[Y+11],a=f+F|0,u=+(a>>>0<f>>>0),f=a+t[n+g]|0,u=u+ +(f>>>0<a>>>0)|0,l=
+0)|0,N=a,u=A^U,a=F^N,A=u>>>24|a<<8,F=u<<8|a>>>24,g=V[Y+11],a=f+F|0,u=+(a>>>0<f>>>0),f=a+t[n+g]|0,u=u+ +(f>>>0<a>>>0)|0,l=
 ((l+A|0)+t[n+g+1]|0)+u|0,u=q^l,a=$^f,q=u>>>16|a<<16,$=u<<16|a>>>16,a=N+$|0,U=(U+q|0)+ +(a>>>0<N>>>0)|0,N=a,u=A^U,a=F^N,A=
-u<<1|a>>>31,F=u>>>31|a<<1,g=G[Y+12],a=d+y|0,u=+(a>>>0<d>>>0),d=a+t[n+g]|0,u=u+ +(d>>>0<a>>>0)|0,h=((h+w|0)+t[n+g+1]|0)+u|
-0,u=x^h,a=m^d,x=a,m=u,a=b+m|0,L=(L+x|0)+ +(a>>>0<b>>>0)|0,b=a,u=w^L,a=y^b,w=u>>>24|a<<8,y=u<<8|a>>>24,g=G[Y+13],a=d+y|0,
+u<<1|a>>>31,F=u>>>31|a<<1,g=V[Y+12],a=d+y|0,u=+(a>>>0<d>>>0),d=a+t[n+g]|0,u=u+ +(d>>>0<a>>>0)|0,h=((h+w|0)+t[n+g+1]|0)+u|
+0,u=x^h,a=m^d,x=a,m=u,a=b+m|0,k=(k+x|0)+ +(a>>>0<b>>>0)|0,b=a,u=w^k,a=y^b,w=u>>>24|a<<8,y=u<<8|a>>>24,g=V[Y+13],a=d+y|0,
 u=+(a>>>0<d>>>0),d=a+t[n+g]|0,u=u+ +(d>>>0<a>>>0)|0,h=((h+w|0)+t[n+g+1]|0)+u|0,u=x^h,a=m^d,x=u>>>16|a<<16,m=u<<16|a>>>16,
-a=b+m|0,L=(L+x|0)+ +(a>>>0<b>>>0)|0,b=a,u=w^L,a=y^b,w=u<<1|a>>>31,y=u>>>31|a<<1,g=G[Y+14],a=p+O|0,u=+(a>>>0<p>>>0),p=a+t[n+
-g]|0,u=u+ +(p>>>0<a>>>0)|0,T=((T+I|0)+t[n+g+1]|0)+u|0,u=S^T,a=B^p,S=a,B=u,a=v+B|0,k=(k+S|0)+ +(a>>>0<v>>>0)|0,v=a,u=I^k,
-a=O^v,I=u>>>24|a<<8,O=u<<8|a>>>24,g=G[Y+15],a=p+O|0,u=+(a>>>0<p>>>0),p=a+t[n+g]|0,u=u+ +(p>>>0<a>>>0)|0,T=((T+I|0)+t[n+g+
-1]|0)+u|0,u=S^T,a=B^p,S=u>>>16|a<<16,B=u<<16|a>>>16,a=v+B|0,k=(k+S|0)+ +(a>>>0<v>>>0)|0,v=a,u=I^k,a=O^v,I=u<<1|a>>>31,O=
-u>>>31|a<<1;s[0]^=i^b,s[1]^=c^L,s[2]^=f^v,s[3]^=l^k,s[4]^=d^R,s[5]^=h^j,s[6]^=p^N,s[7]^=T^U,s[8]^=O^$,s[9]^=I^q,s[10]^=E^
+a=b+m|0,k=(k+x|0)+ +(a>>>0<b>>>0)|0,b=a,u=w^k,a=y^b,w=u<<1|a>>>31,y=u>>>31|a<<1,g=V[Y+14],a=p+O|0,u=+(a>>>0<p>>>0),p=a+t[n+
+g]|0,u=u+ +(p>>>0<a>>>0)|0,T=((T+I|0)+t[n+g+1]|0)+u|0,u=S^T,a=B^p,S=a,B=u,a=v+B|0,L=(L+S|0)+ +(a>>>0<v>>>0)|0,v=a,u=I^L,
+a=O^v,I=u>>>24|a<<8,O=u<<8|a>>>24,g=V[Y+15],a=p+O|0,u=+(a>>>0<p>>>0),p=a+t[n+g]|0,u=u+ +(p>>>0<a>>>0)|0,T=((T+I|0)+t[n+g+
+1]|0)+u|0,u=S^T,a=B^p,S=u>>>16|a<<16,B=u<<16|a>>>16,a=v+B|0,L=(L+S|0)+ +(a>>>0<v>>>0)|0,v=a,u=I^L,a=O^v,I=u<<1|a>>>31,O=
+u>>>31|a<<1;s[0]^=i^b,s[1]^=c^k,s[2]^=f^v,s[3]^=l^L,s[4]^=d^R,s[5]^=h^j,s[6]^=p^N,s[7]^=T^U,s[8]^=O^$,s[9]^=I^q,s[10]^=E^
 m,s[11]^=P^x,s[12]^=F^B,s[13]^=A^S,s[14]^=y^M,s[15]^=w^C}destroy(){this.destroyed=!0,gt(this.buffer32,this.S)}},zn=ae(e=>new De(
 e));function _o(e,t,n){e[t]=n>>>24,e[t+1]=n>>>16,e[t+2]=n>>>8,e[t+3]=n}var Xn=(()=>{let e=new Uint32Array(160),t=BigInt,n=t(2),r=t(3),o=t(2**32);for(let s=2,i=0;i<160;s++){let c=2;for(;s%c;)c++;
 if(c<s)continue;let f=t(s)<<t(192),l=t(Math.ceil(Math.cbrt(s)*2**40))<<t(24),d;do d=l,l=(n*d+f/(d*d))/r;while(l<d);e[i++]=
@@ -192,22 +192,22 @@ let r=e[0]|0,o=e[1]|0,s=e[2]|0,i=e[3]|0,c=e[4]|0,f=e[5]|0,l=e[6]|0,d=e[7]|0,h=e[
 0,E=e[13]|0,P=e[14]|0,F=e[15]|0;for(let y=0;y<80;y++){let w=y&15;if(y>=16){let m=t[w+1&15],x=n[w+1&15],B=t[w+14&15],S=n[w+
 14&15],M=m>>>1^x<<31^m>>>8^x<<24^m>>>7,C=m<<31^x>>>1^m<<24^x>>>8^m<<25^x>>>7,u=B>>>19^S<<13^B<<3^S>>>29^B>>>6,a=B<<13^S>>>
 19^B>>>29^S<<3^B<<26^S>>>6,g=n[w+9&15]+n[w]+(C>>>0)+(a>>>0);t[w]=t[w+9&15]+t[w]+M+u+(g/2**32|0),n[w]=g}let b=h>>>14^p<<18^
-h>>>18^p<<14^h<<23^p>>>9,L=h<<18^p>>>14^h<<14^p>>>18^h>>>9^p<<23,v=(F>>>0)+Xn[2*y+1]+n[w]+((E^p&(O^E))>>>0)+(L>>>0),k=P+
+h>>>18^p<<14^h<<23^p>>>9,k=h<<18^p>>>14^h<<14^p>>>18^h>>>9^p<<23,v=(F>>>0)+Xn[2*y+1]+n[w]+((E^p&(O^E))>>>0)+(k>>>0),L=P+
 Xn[2*y]+t[w]+(I^h&(T^I))+b,R=r>>>28^o<<4^r<<30^o>>>2^r<<25^o>>>7,j=r<<4^o>>>28^r>>>2^o<<30^r>>>7^o<<25,N=r&s^c&(r^s),U=o&
-i^f&(o^i);P=I,F=E,I=T,E=O,T=h,O=p;let $=(d>>>0)+v;h=l+k+($/2**32|0)|0,p=$|0,l=c,d=f,c=s,f=i,s=r,i=o;let q=v+(j>>>0)+(U>>>
-0);r=k+R+N+(q/2**32|0)|0,o=q|0}let A=(e[1]>>>0)+(o>>>0);e[0]+=r+(A/2**32|0),e[1]=A,A=(e[3]>>>0)+(i>>>0),e[2]+=s+(A/2**32|
+i^f&(o^i);P=I,F=E,I=T,E=O,T=h,O=p;let $=(d>>>0)+v;h=l+L+($/2**32|0)|0,p=$|0,l=c,d=f,c=s,f=i,s=r,i=o;let q=v+(j>>>0)+(U>>>
+0);r=L+R+N+(q/2**32|0)|0,o=q|0}let A=(e[1]>>>0)+(o>>>0);e[0]+=r+(A/2**32|0),e[1]=A,A=(e[3]>>>0)+(i>>>0),e[2]+=s+(A/2**32|
 0),e[3]=A,A=(e[5]>>>0)+(f>>>0),e[4]+=c+(A/2**32|0),e[5]=A,A=(e[7]>>>0)+(d>>>0),e[6]+=l+(A/2**32|0),e[7]=A,A=(e[9]>>>0)+(p>>>
 0),e[8]+=h+(A/2**32|0),e[9]=A,A=(e[11]>>>0)+(O>>>0),e[10]+=T+(A/2**32|0),e[11]=A,A=(e[13]>>>0)+(E>>>0),e[12]+=I+(A/2**32|
 0),e[13]=A,A=(e[15]>>>0)+(F>>>0),e[14]+=P+(A/2**32|0),e[15]=A}function Kn(e,t,n){if(n+4<=t)return e[n]<<24|e[n+1]<<16|e[n+
 2]<<8|e[n+3];let r=0;for(let o=0;o<4&&n+o<=t;o++)r|=(n+o<t?e[n+o]:128)<<24-8*o;return r}function No(e,t,n,r,o,s,i){o.set(
 n);let c=t<112?128:256;for(let l=0;l<c;l+=128){for(let d=0;d<16;d++)s[d]=Kn(e,t,l+d*8),i[d]=Kn(e,t,l+d*8+4);l+128===c&&(i[15]=
-t*8),Qn(o,s,i)}let f=new Uint8Array(r);for(let l=0;l<r;l+=4)_o(f,l,o[l>>>2]);return f}function Lo(e,t,n,r){let o=!Ce,s=o?
+t*8),Qn(o,s,i)}let f=new Uint8Array(r);for(let l=0;l<r;l+=4)_o(f,l,o[l>>>2]);return f}function ko(e,t,n,r){let o=!Ce,s=o?
 vo:new Int32Array(16),i=o?ue:new Uint32Array(16),c=o?de:new Uint32Array(16);o&&(Ce=!0);try{return No(e,t,n,r,s,i,c)}finally{
-gt(s,i,c),o&&(Ce=!1)}}function ko(e,t){let n=e.outputLen;return Fe(e,239,(r,o)=>Lo(r,o,t,n))}var He=class extends ce{S;constructor(t,n){
+gt(s,i,c),o&&(Ce=!1)}}function Lo(e,t){let n=e.outputLen;return Fe(e,239,(r,o)=>ko(r,o,t,n))}var He=class extends ce{S;constructor(t,n){
 super(128,t,16,!1),this.S=new Int32Array(n)}get(){return this.S}_cloneInto(t){return(t||=new this.constructor).S.set(this.
 S),this._cloneIntoMeta(t)}process(t,n){for(let r=0;r<16;r++,n+=8)ue[r]=t.getUint32(n),de[r]=t.getUint32(n+4);Qn(this.S,ue,
 de)}roundClean(){gt(ue,de)}destroy(){this.destroyed=!0,gt(this.buffer,this.S)}},We=class extends He{constructor(){super(
-64,qe)}};var Ve=ko(ae(()=>new We,Gn(3)),qe);function le(...e){return zn(Tt(e),{dkLen:32})}var xt=0,Jn=1;function tr(e){let t=e.getKeyScheme();if(t!=="ED25519")throw new TypeError(`The ledger accepts only Ed2551\
+64,qe)}};var Ge=Lo(ae(()=>new We,Vn(3)),qe);function le(...e){return zn(Tt(e),{dkLen:32})}var xt=0,Jn=1;function tr(e){let t=e.getKeyScheme();if(t!=="ED25519")throw new TypeError(`The ledger accepts only Ed2551\
 9 keys, not ${t}.`);return Bn(le(Uint8Array.of(xt),e.getPublicKey().toRawBytes()))}var he=64,ht=class{#e=new St;#t=0;#n=0;#o=0;#s=0n;get staked(){return this.#s}reserveSpace(t,n){return this.#r(10).u64(t).
 u32(n),this.#n++}registerBlob(t,n,r,o,s){return this.#r(20,t).blobId(n).fixed(r).u64(o).u8(Jn).bool(s),this.#n++}extendBlob(t,n){
 this.#r(22,t).u32(n),this.#o++}deleteBlob(t){this.#r(24,t)}burnBlob(t){this.#r(25,t)}setAttribute(t,n,r){this.#r(29,t).string(
@@ -224,7 +224,7 @@ BigInt(t+n.padEnd(9,"0"))}function Rt(e){let t=(e%Ot).toString().padStart(9,"0")
 function ft(e){return e<Uo?`${e.toLocaleString("en-US")} FROST`:`${Rt(e)} WAL`}var Po=_({activation:H(K),leaves:H(K),payout:H(X)}),$o=_({reason:H(z),cost:_({storage:X,write:X,other:X}),events:nt(_({fields:Po}))});
 async function pe(e,t,n){let r={"Content-Type":"application/octet-stream",Accept:"application/json"};return(await e.send(
 `v1/ledger/${t}`,{method:"POST",headers:r,body:n})).json($o)}function ye({events:e},t){return e.map(n=>n.fields[t]).find(
-n=>n!==void 0)}var tt=class extends Error{},Ge="This proposal is closed. Voting ends with the epoch in which a change was proposed.",Ye="\
+n=>n!==void 0)}var tt=class extends Error{},Ve="This proposal is closed. Voting ends with the epoch in which a change was proposed.",Ye="\
 A stake must be at least 1 WAL.",Ze="This wallet does not have enough WAL.",Fo=new Map([["EStakeBelowThreshold",Ye],["EI\
 nsufficientBalance",Ze],["EPoolIsNotActive","This node no longer accepts stake."],["EObjectNotFound","This stake or file\
  no longer exists."],["ENotOwner","This stake or file belongs to another account."],["ENotStaked","The withdrawal of thi\
@@ -238,16 +238,16 @@ etable","This file was stored as permanent."],["EFeeTooLow","The fee has risen a
 gain."],["EWrongNonce","Another transaction of this wallet came first, so this one has no effect. Try again."],["EExpire\
 dTransaction","The transaction is too old to be sent. Check below whether it took effect before you repeat it."],["EWron\
 gNetwork","The transaction was signed for another network, so it has no effect here."]]);function It(e,t){return t&&e===
-"EObjectNotFound"?Ge:Fo.get(e)??`The ledger refuses this, for the reason ${e}.`}function ze(e){return e instanceof Z&&e.
+"EObjectNotFound"?Ve:Fo.get(e)??`The ledger refuses this, for the reason ${e}.`}function ze(e){return e instanceof Z&&e.
 code==="Refused"&&/^E[A-Z][a-z]/.test(e.reason??"")?e.reason:void 0}function Xe(e){let t=ze(e);return t!==void 0?It(t,!1):
 e instanceof Z&&e.isTransient?"The gateway cannot be reached from this browser. Try again later.":e instanceof Error?e.message:
 String(e)}function pt(e){return e.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,t=>`\\u${t.charCodeAt(0).toString(16).
 padStart(4,"0")}`)}function nr(e){return/^[\w./:-]+$/.test(e)?e:`'${pt(e).replaceAll("'","'\\''")}'`}function Ke(e){return`${e.
-slice(0,6)}\u2026${e.slice(-4)}`}var qo=new Map([["stake",Mo],["request",Do],["withdraw",Co],["vote",Ho],["extend",Wo],["delete",Vo]]);function rr(e,t){let n=qo.
+slice(0,6)}\u2026${e.slice(-4)}`}var qo=new Map([["stake",Mo],["request",Do],["withdraw",Co],["vote",Ho],["extend",Wo],["delete",Go]]);function rr(e,t){let n=qo.
 get(e);if(!n)throw new TypeError(`The wallet has no action ${JSON.stringify(e)}.`);return n(t)}async function Mo({gateway:e,
 fields:t}){let n=er(t.get("amount")??"");if(n===void 0)throw new tt("Enter an amount of WAL, such as 100 or 1.5.");if(n<
 Ot)throw new tt(Ye);let r=(await Jt(e)).find(({id:f})=>f===t.get("node"));if(!r)throw new tt("Choose a node.");let o=new ht;
-o.stake(r.id,n);let s=(await kn(e,r.id)).map(f=>`Warning: ${pt(f)} `),i=/^[A-Za-z][\w.-]*$/.test(r.name),c=`${ft(n)} wit\
+o.stake(r.id,n);let s=(await Ln(e,r.id)).map(f=>`Warning: ${pt(f)} `),i=/^[A-Za-z][\w.-]*$/.test(r.name),c=`${ft(n)} wit\
 h ${i?r.name:`\u201C${pt(r.name)}\u201D (${Ke(r.id)})`}`;return{title:`Stake ${c}?`,transaction:o,amount:n,command:["sta\
 ke","--node",i?r.name:r.id,"--amount",Rt(n)],done:`You have staked ${c}.`,describe:f=>`${s.join("")}The stake with node ${Ke(
 r.id)} earns and votes from epoch ${ye(f,"activation")}. Once it is active, a withdrawal takes up to two epochs.`}}async function or({
@@ -258,19 +258,19 @@ command:["request-withdraw-stake",n,t],done:`You have requested the withdrawal o
 th its node until epoch ${ye(s,"leaves")} begins. You can then withdraw it with its rewards. A request cannot be taken b\
 ack.`}}async function Co(e){let{id:t,subject:n}=await or(e),r=new ht;return r.withdrawStake(t),{title:`Withdraw the stak\
 e of ${n}?`,transaction:r,command:["withdraw-stake",t],done:`You have withdrawn the stake of ${n}.`,describe:o=>`The wal\
-let receives ${ft(ye(o,"payout")??0n)}.`}}async function Ho({gateway:e,owner:t,fields:n}){let r=(await Ln(e,0)).find(({id:d})=>d===
-n.get("proposal"));if(!r)throw new tt(Ge);let o=(await ve(e,t,0)).filter(d=>Nn(d,r.id));if(o.length===0)throw new tt("Th\
+let receives ${ft(ye(o,"payout")??0n)}.`}}async function Ho({gateway:e,owner:t,fields:n}){let r=(await kn(e,0)).find(({id:d})=>d===
+n.get("proposal"));if(!r)throw new tt(Ve);let o=(await ve(e,t,0)).filter(d=>Nn(d,r.id));if(o.length===0)throw new tt("Th\
 is wallet has no active stake that has not voted on this proposal.");let s=o.slice(0,he),i=n.get("side")==="for"?"for":"\
 against",c=new ht;for(let d of s)c.voteWithStake(d.id,r.id,i==="for");let f=ft(s.reduce((d,h)=>d+h.principal,0n)),l=o.length>
 s.length?` One transaction holds ${he} stakes, so vote again with the others.`:"";return{title:`Vote ${i} \u201C${pt(r.title)}\
 \u201D?`,transaction:c,isVote:!0,command:["vote",r.id,`--${i}`],done:`You have voted ${i} with ${f}.${l}`,describe:()=>`${pt(
 r.details)} Your ${f} count ${i} it, whatever their nodes vote. A vote is final.${l}`}}async function Wo({gateway:e,fields:t}){
 let n=t.get("epochs")?.trim()??"";if(!/^[1-9]\d{0,5}$/.test(n))throw new tt("Enter a whole number of epochs.");let r=Re(
-t.get("object")??""),{blobId:o,storage:s}=await Le(e,r,void 0),i=new ht;i.extendBlob(r,Number(n));let c=s.endEpoch+Number(
+t.get("object")??""),{blobId:o,storage:s}=await ke(e,r,void 0),i=new ht;i.extendBlob(r,Number(n));let c=s.endEpoch+Number(
 n);return{title:`Extend this file by ${n} ${n==="1"?"epoch":"epochs"}?`,transaction:i,command:["extend","--blob-obj-id",
 r,"--epochs-extended",n],done:`The file is now stored until epoch ${c} begins.`,describe:()=>`Blob ${o} then expires whe\
-n epoch ${c} begins, instead of epoch ${s.endEpoch}.`}}async function Vo({gateway:e,fields:t}){let n=Re(t.get("object")??
-""),{blobId:r}=await Le(e,n,void 0),o=new ht;return o.deleteBlob(n),{title:"Delete this file?",transaction:o,command:["d\
+n epoch ${c} begins, instead of epoch ${s.endEpoch}.`}}async function Go({gateway:e,fields:t}){let n=Re(t.get("object")??
+""),{blobId:r}=await ke(e,n,void 0),o=new ht;return o.deleteBlob(n),{title:"Delete this file?",transaction:o,command:["d\
 elete","--object-ids",n],done:"You have deleted the file.",describe:()=>`Your copy of blob ${r} is deleted, and nothing \
 is refunded. Copies that others have stored stay readable.`}}var me=class{closed;#e=D("h2",{id:"wallet-question"},"One moment");#t=D("div",{});#n=D("p",{role:"status"});#o=Bt("Cance\
 l",()=>this.#r.close());#s=D("div",{className:"buttons"},this.#o);#r=D("dialog",{className:"wallet"},this.#e,this.#t,this.#n,
@@ -290,8 +290,8 @@ t type=${typeof e}`);return e}var sr=(e,t)=>Object.prototype.hasOwnProperty.call
 return e[t];if(t in n){for(let r=Object.getPrototypeOf(n);r!==null;r=Object.getPrototypeOf(r))if(sr(r,t)){if(r===Object.
 prototype)return;throw new TypeError(`param "${String(t)}" is invalid: expected own property`)}}}function Et(e,t){if(typeof e!=
 "function")throw new TypeError(`"${t}" is invalid: expected function, got ${typeof e}`);return e}var ar=se,Qe=(...e)=>$e(
-...e),cr=e=>ie(e),qt=te,Je=e=>Vn(e),we=BigInt(0),ir=BigInt(1),Go=e=>e?`"${e}" `:"";function ct(e,t=""){if(typeof e!="boo\
-lean")throw new TypeError(Go(t)+"expected boolean, got type="+typeof e);return e}function Yo(e){if(typeof e=="bigint"){if(!wt(
+...e),cr=e=>ie(e),qt=te,Je=e=>Gn(e),we=BigInt(0),ir=BigInt(1),Vo=e=>e?`"${e}" `:"";function ct(e,t=""){if(typeof e!="boo\
+lean")throw new TypeError(Vo(t)+"expected boolean, got type="+typeof e);return e}function Yo(e){if(typeof e=="bigint"){if(!wt(
 e))throw new RangeError("positive bigint expected, got "+e)}else _t(e);return e}function Mt(e,t=""){if(typeof e!="number"){
 let n=t&&`"${t}" `;throw new TypeError(n+"expected number, got type="+typeof e)}if(!Number.isSafeInteger(e)){let n=t&&`"${t}\
 " `;throw new RangeError(n+"expected safe integer, got "+e)}}function fr(e){if(typeof e!="string")throw new TypeError("hex string expected, got "+typeof e);return e===""?we:BigInt("\
@@ -302,40 +302,40 @@ if(!en(t,n,r))throw new RangeError("expected valid "+e+": "+n+" <= n < "+r+", go
 "expected non-negative bigint, got "+e);return e===we?0:e.toString(2).length}var dr=e=>(_t(e,"n"),(ir<<BigInt(e))-ir);function dt(e,t={},n={},r="object"){mt(e,r),mt(t,"fields"),mt(n,"optFields");function o(i,c,f){let l=r==="object"?`param\
  "${String(i)}"`:`"${r}.${String(i)}"`,d;if(!f&&c==="function")d=e[i];else try{d=W(e,i)}catch{throw new TypeError(`${l} \
 is invalid: expected own property`)}if(f&&d===void 0)return;let h=typeof d;if(h!==c||d===null)throw new TypeError(`${l} \
-is invalid: expected ${c}, got ${h}`)}let s=(i,c)=>Object.entries(i).forEach(([f,l])=>o(f,l,c));s(t,!1),s(n,!0)}var et=BigInt(0),V=BigInt(1),At=BigInt(2),pr=BigInt(3),on=BigInt(4),yr=BigInt(5),Zo=BigInt(7),mr=BigInt(8),zo=BigInt(9),
+is invalid: expected ${c}, got ${h}`)}let s=(i,c)=>Object.entries(i).forEach(([f,l])=>o(f,l,c));s(t,!1),s(n,!0)}var et=BigInt(0),G=BigInt(1),At=BigInt(2),pr=BigInt(3),on=BigInt(4),yr=BigInt(5),Zo=BigInt(7),mr=BigInt(8),zo=BigInt(9),
 Xo=BigInt(15),wr=BigInt(16),Ko=BigInt("0x10000000000000000");function Q(e,t){if(t<=et)throw new Error("mod: expected pos\
-itive modulus, got "+t);let n=e%t;return n>=et?n:t+n}function Qo(e,t,n){if(n<=V)throw new Error("pow: expected modulus >\
+itive modulus, got "+t);let n=e%t;return n>=et?n:t+n}function Qo(e,t,n){if(n<=G)throw new Error("pow: expected modulus >\
  1, got "+n);if(typeof t!="bigint")throw new TypeError("invalid exponent: expected bigint, got "+typeof t);if(t<et)throw new Error(
-"invalid exponent, negatives unsupported");if(t===et)return V;if(t===V)return e;let r=e%n;if(r<et&&(r+=n),t<Ko){let c=V;
-for(;t>et;)t&V&&(c=c*r%n),r=r*r%n,t>>=V;return c}let o=[];for(;t>et;)o.push(Number(t&Xo)),t>>=on;let s=new Array(16);s[0]=
-V,s[1]=r;for(let c=2;c<16;c++)s[c]=s[c-1]*r%n;let i=s[o[o.length-1]];for(let c=o.length-2;c>=0;c--){i=i*i%n,i=i*i%n,i=i*
-i%n,i=i*i%n;let f=o[c];f!==0&&(i=i*s[f]%n)}return i}function ut(e,t,n){if(n<=V)throw new Error("pow2: expected modulus >\
+"invalid exponent, negatives unsupported");if(t===et)return G;if(t===G)return e;let r=e%n;if(r<et&&(r+=n),t<Ko){let c=G;
+for(;t>et;)t&G&&(c=c*r%n),r=r*r%n,t>>=G;return c}let o=[];for(;t>et;)o.push(Number(t&Xo)),t>>=on;let s=new Array(16);s[0]=
+G,s[1]=r;for(let c=2;c<16;c++)s[c]=s[c-1]*r%n;let i=s[o[o.length-1]];for(let c=o.length-2;c>=0;c--){i=i*i%n,i=i*i%n,i=i*
+i%n,i=i*i%n;let f=o[c];f!==0&&(i=i*s[f]%n)}return i}function ut(e,t,n){if(n<=G)throw new Error("pow2: expected modulus >\
  1, got "+n);if(t<et)throw new Error("pow2: expected non-negative exponent, got "+t);let r=e;for(;t-- >et;)r*=r,r%=n;return r}
-function lr(e,t){if(e===et)throw new Error("invert: expected non-zero number");if(t<=V)throw new Error("invert: expected\
- modulus > 1, got "+t);let n=Q(e,t),r=t,o=et,s=V;for(;n!==et;){let c=r/n,f=r-n*c,l=o-s*c;r=n,n=f,o=s,s=l}if(r!==V)throw new Error(
-"invert: does not exist");return Q(o,t)}function sn(e,t,n){let r=e;if(!r.eql(r.sqr(t),n))throw new Error("Cannot find square root")}function an(e,t){if((e&V)===
-et)throw new Error(t+": expected odd modulus, got "+e)}function br(e,t){let n=e,r=(n.ORDER+V)/on,o=n.pow(t,r);return sn(
+function lr(e,t){if(e===et)throw new Error("invert: expected non-zero number");if(t<=G)throw new Error("invert: expected\
+ modulus > 1, got "+t);let n=Q(e,t),r=t,o=et,s=G;for(;n!==et;){let c=r/n,f=r-n*c,l=o-s*c;r=n,n=f,o=s,s=l}if(r!==G)throw new Error(
+"invert: does not exist");return Q(o,t)}function sn(e,t,n){let r=e;if(!r.eql(r.sqr(t),n))throw new Error("Cannot find square root")}function an(e,t){if((e&G)===
+et)throw new Error(t+": expected odd modulus, got "+e)}function br(e,t){let n=e,r=(n.ORDER+G)/on,o=n.pow(t,r);return sn(
 n,o,t),o}function Jo(e,t){let n=e,r=(n.ORDER-yr)/mr,o=n.mul(t,At),s=n.pow(o,r),i=n.mul(t,s),c=n.mul(n.mul(i,At),s),f=n.mul(
 i,n.sub(c,n.ONE));return sn(n,f,t),f}function ts(e){let t=Ae(e),n=gr(e),r=n(t,t.neg(t.ONE)),o=n(t,r),s=n(t,t.neg(r)),i=(e+
 Zo)/wr;return((c,f)=>{let l=c,d=l.pow(f,i),h=l.mul(d,r),p=l.mul(d,o),T=l.mul(d,s),O=l.eql(l.sqr(h),f),I=l.eql(l.sqr(p),f);
 d=l.cmov(d,h,O),h=l.cmov(T,p,I);let E=l.eql(l.sqr(h),f),P=l.cmov(d,h,E);return sn(l,P,f),P})}function gr(e){if(e<pr)throw new Error(
-"sqrt is not defined for small field");an(e,"tonelliShanks");let t=e-V,n=0;for(;t%At===et;)t/=At,n++;let r=At,o=Ae(e);for(;Dt(
+"sqrt is not defined for small field");an(e,"tonelliShanks");let t=e-G,n=0;for(;t%At===et;)t/=At,n++;let r=At,o=Ae(e);for(;Dt(
 o,r)===1;)if(r++>1e3)throw new Error("Cannot find square root: probably non-prime P");if(n===1)return br;let s=o.pow(r,t),
-i=(t+V)/At;return function(f,l){let d=f;if(d.is0(l))return l;if(Dt(d,l)!==1)throw new Error("Cannot find square root");let h=n,
+i=(t+G)/At;return function(f,l){let d=f;if(d.is0(l))return l;if(Dt(d,l)!==1)throw new Error("Cannot find square root");let h=n,
 p=d.mul(d.ONE,s),T=d.pow(l,t),O=d.pow(l,i);for(;!d.eql(T,d.ONE);){if(d.is0(T))throw new Error("Cannot find square root: \
 probably non-prime P");let I=1,E=d.sqr(T);for(;!d.eql(E,d.ONE);)if(I++,E=d.sqr(E),I===h)throw new Error("Cannot find squ\
-are root");let P=V<<BigInt(h-I-1),F=d.pow(p,P);h=I,p=d.sqr(F),T=d.mul(T,p),O=d.mul(O,F)}return O}}function es(e){return an(
-e,"Fp.sqrt"),e%on===pr?br:e%mr===yr?Jo:e%wr===zo?ts(e):gr(e)}var xr=(e,t)=>(Q(e,t)&V)===V,ns=["create","isValid","is0","\
+are root");let P=G<<BigInt(h-I-1),F=d.pow(p,P);h=I,p=d.sqr(F),T=d.mul(T,p),O=d.mul(O,F)}return O}}function es(e){return an(
+e,"Fp.sqrt"),e%on===pr?br:e%mr===yr?Jo:e%wr===zo?ts(e):gr(e)}var xr=(e,t)=>(Q(e,t)&G)===G,ns=["create","isValid","is0","\
 neg","inv","sqrt","sqr","eql","add","sub","mul","pow","div","addN","subN","mulN","sqrN"];function Nt(e){if(mt(e,"field"),
 typeof e.ORDER!="bigint")throw new TypeError('param "ORDER" is invalid: expected bigint, got '+typeof e.ORDER);Mt(e.BYTES,
 "BYTES"),Mt(e.BITS,"BITS");for(let t of ns)Et(e[t],"field."+t);if(e.BYTES<1||e.BITS<1)throw new Error("invalid field: ex\
-pected BYTES/BITS > 0");if(e.ORDER<=V)throw new Error("invalid field: expected ORDER > 1, got "+e.ORDER);return e}function Ee(e,t,n=!1){Nt(e),be(t,"nums"),ct(n,"passZero");let r=e,o=new Array(t.length).fill(n?r.ZERO:void 0),s=t.reduce(
+pected BYTES/BITS > 0");if(e.ORDER<=G)throw new Error("invalid field: expected ORDER > 1, got "+e.ORDER);return e}function Ee(e,t,n=!1){Nt(e),be(t,"nums"),ct(n,"passZero");let r=e,o=new Array(t.length).fill(n?r.ZERO:void 0),s=t.reduce(
 (c,f,l)=>r.is0(f)?c:(o[l]=c,r.mul(c,f)),r.ONE),i=r.inv(s);return t.reduceRight((c,f,l)=>r.is0(f)?c:(o[l]=r.mul(c,o[l]),r.
-mul(c,f)),i),o}function Dt(e,t){Nt(e);let n=e;an(n.ORDER,"FpLegendre");let r=(n.ORDER-V)/At,o=n.pow(t,r),s=n.eql(o,n.ONE),i=n.eql(o,n.ZERO),
+mul(c,f)),i),o}function Dt(e,t){Nt(e);let n=e;an(n.ORDER,"FpLegendre");let r=(n.ORDER-G)/At,o=n.pow(t,r),s=n.eql(o,n.ONE),i=n.eql(o,n.ZERO),
 c=n.eql(o,n.neg(n.ONE));if(!s&&!i&&!c)throw new Error("invalid Legendre symbol result");return s?1:i?0:-1}function rs(e,t){if(t!==void 0&&_t(t),e<=et)throw new Error("invalid n length: expected positive n, got "+e);if(t!==void 0&&
 t<1)throw new Error("invalid n length: expected positive bit length, got "+t);let n=rn(e);if(t!==void 0&&t<n)throw new Error(
 `invalid n length: expected nBitLength (${t}) >= bitLen(n) (${n})`);let r=t!==void 0?t:n,o=Math.ceil(r/8);return{nBitLength:r,
-nByteLength:o}}var hr=new WeakMap,xe=class{ORDER;BITS;BYTES;isLE;ZERO=et;ONE=V;_lengths;_mod;constructor(t,n={}){if(t<=V)
+nByteLength:o}}var hr=new WeakMap,xe=class{ORDER;BITS;BYTES;isLE;ZERO=et;ONE=G;_lengths;_mod;constructor(t,n={}){if(t<=G)
 throw new Error("invalid field: expected ORDER > 1, got "+t);let r;this.isLE=!1,dt(n,{},{BITS:"number",sqrt:"function",isLE:"\
 boolean",allowedLengths:"object",modFromBytes:"boolean"});let o=W(n,"BITS"),s=W(n,"sqrt"),i=W(n,"isLE"),c=W(n,"allowedLe\
 ngths"),f=W(n,"modFromBytes");typeof o=="number"&&(r=o),typeof s=="function"&&Object.defineProperty(this,"sqrt",{value:s,
@@ -343,7 +343,7 @@ enumerable:!0}),typeof i=="boolean"&&(this.isLE=i),c&&(this._lengths=Object.free
 _mod=f);let{nBitLength:l,nByteLength:d}=rs(t,r);if(d>2048)throw new Error("invalid field: expected ORDER of <= 2048 byte\
 s");this.ORDER=t,this.BITS=l,this.BYTES=d,Object.freeze(this)}create(t){return Q(t,this.ORDER)}isValid(t){if(typeof t!="\
 bigint")throw new TypeError("invalid field element: expected bigint, got "+typeof t);return et<=t&&t<this.ORDER}is0(t){return t===
-et}isValidNot0(t){return!this.is0(t)&&this.isValid(t)}isOdd(t){return(t&V)===V}neg(t){return Q(-t,this.ORDER)}eql(t,n){return t===
+et}isValidNot0(t){return!this.is0(t)&&this.isValid(t)}isOdd(t){return(t&G)===G}neg(t){return Q(-t,this.ORDER)}eql(t,n){return t===
 n}sqr(t){return Q(t*t,this.ORDER)}add(t,n){return Q(t+n,this.ORDER)}sub(t,n){return Q(t-n,this.ORDER)}mul(t,n){return Q(
 t*n,this.ORDER)}pow(t,n){return Qo(t,n,this.ORDER)}div(t,n){return Q(t*lr(n,this.ORDER),this.ORDER)}sqrN(t){return t*t}addN(t,n){
 return t+n}subN(t,n){return t-n}mulN(t,n){return t*n}inv(t){return lr(t,this.ORDER)}sqrt(t){let n=hr.get(this);return n||
@@ -410,31 +410,31 @@ function h(A){if(!o.isOdd)throw new Error("Field does not have .isOdd()");return
 return{isValid:!0,value:o.sqrt(o.div(A,y))}}catch{return{isValid:!1,value:Be}}}:l;if(!ms(o,i,i.Gx,i.Gy))throw new Error(
 "bad curve params: generator point");let T=o.eql(i.a,o.neg(o.ONE))?A=>o.neg(A):o.eql(i.a,o.ONE)?A=>A:A=>o.mul(i.a,A);function O(A,y,w=!1){
 let b=w?Wt:Be;return nn("coordinate "+A,y,b,o.ORDER),y}function I(A){if(!(A instanceof E))throw new Error("EdwardsPoint \
-expected")}class E{static BASE=new E(i.Gx,i.Gy,o.ONE,o.mul(i.Gx,i.Gy));static ZERO=new E(o.ZERO,o.ONE,o.ONE,o.ZERO);static Fp=o;static Fn=s;X;Y;Z;T;constructor(y,w,b,L){
-this.X=O("x",y),this.Y=O("y",w),this.Z=O("z",b,!0),this.T=O("t",L),Object.freeze(this)}static CURVE(){return i}static fromAffine(y){
+expected")}class E{static BASE=new E(i.Gx,i.Gy,o.ONE,o.mul(i.Gx,i.Gy));static ZERO=new E(o.ZERO,o.ONE,o.ONE,o.ZERO);static Fp=o;static Fn=s;X;Y;Z;T;constructor(y,w,b,k){
+this.X=O("x",y),this.Y=O("y",w),this.Z=O("z",b,!0),this.T=O("t",k),Object.freeze(this)}static CURVE(){return i}static fromAffine(y){
 if(y instanceof E)throw new Error("extended point not allowed");let{x:w,y:b}=y||{};return O("x",w),O("y",b),new E(w,b,o.
-ONE,o.mul(w,b))}static fromBytes(y,w=!1){let b=o.BYTES,{a:L,d:v}=i;y=bt(ot(y,b,"point")),ct(w,"zip215");let k=bt(y),R=y[b-
-1];k[b-1]=R&-129;let j=vt(k),N=w?d:o.ORDER;nn("point.y",j,Be,N);let U=o.sqr(j),$=o.sub(U,o.ONE),q=o.sub(o.mulN(v,U),L),{
+ONE,o.mul(w,b))}static fromBytes(y,w=!1){let b=o.BYTES,{a:k,d:v}=i;y=bt(ot(y,b,"point")),ct(w,"zip215");let L=bt(y),R=y[b-
+1];L[b-1]=R&-129;let j=vt(L),N=w?d:o.ORDER;nn("point.y",j,Be,N);let U=o.sqr(j),$=o.sub(U,o.ONE),q=o.sub(o.mulN(v,U),k),{
 isValid:m,value:x}=p($,q);if(!m)throw new RangeError("bad point: invalid y coordinate");let B=h(x),S=(R&128)!==0;if(!w&&
 o.is0(x)&&S)throw new RangeError("bad point: x=0 and x_0=1");return S!==B&&(x=o.neg(x)),E.fromAffine({x,y:w?o.create(j):
 j})}static fromHex(y,w=!1){return E.fromBytes(cr(y),w)}get x(){return this.toAffine().x}get y(){return this.toAffine().y}precompute(y=6,w=!0){
 return ct(w,"isLazy"),F.setWindowSize(this,y),w||this.multiply(Oe),this}assertValidity(){let y=this,{a:w,d:b}=i;if(y.is0())
-throw new RangeError("bad point: ZERO");let{X:L,Y:v,Z:k,T:R}=y,j=o.sqr(L),N=o.sqr(v),U=o.sqr(k),$=o.sqr(U),q=o.mul(j,w),
+throw new RangeError("bad point: ZERO");let{X:k,Y:v,Z:L,T:R}=y,j=o.sqr(k),N=o.sqr(v),U=o.sqr(L),$=o.sqr(U),q=o.mul(j,w),
 m=o.mul(o.add(q,N),U),x=o.add($,o.mul(b,o.mul(j,N)));if(!o.eql(m,x))throw new RangeError("bad point: equation left != ri\
-ght (1)");let B=o.mul(L,v),S=o.mul(k,R);if(!o.eql(B,S))throw new RangeError("bad point: equation left != right (2)")}equals(y){
-I(y);let{X:w,Y:b,Z:L}=this,{X:v,Y:k,Z:R}=y,j=o.mul(w,R),N=o.mul(v,L),U=o.mul(b,R),$=o.mul(k,L);return o.eql(j,N)&&o.eql(
+ght (1)");let B=o.mul(k,v),S=o.mul(L,R);if(!o.eql(B,S))throw new RangeError("bad point: equation left != right (2)")}equals(y){
+I(y);let{X:w,Y:b,Z:k}=this,{X:v,Y:L,Z:R}=y,j=o.mul(w,R),N=o.mul(v,k),U=o.mul(b,R),$=o.mul(L,k);return o.eql(j,N)&&o.eql(
 U,$)}is0(){return this.equals(E.ZERO)}negate(){return new E(o.neg(this.X),this.Y,this.Z,o.neg(this.T))}double(){let{X:y,
-Y:w,Z:b}=this,L=o.sqr(y),v=o.sqr(w),k=o.mul(o.sqr(b),Oe),R=T(L),j=o.addN(y,w),N=o.sub(o.subN(o.sqr(j),L),v),U=o.addN(R,v),
-$=o.subN(U,k),q=o.subN(R,v),m=o.mul(N,$),x=o.mul(U,q),B=o.mul(N,q),S=o.mul($,U);return new E(m,x,S,B)}add(y){I(y);let{d:w}=i,
-{X:b,Y:L,Z:v,T:k}=this,{X:R,Y:j,Z:N,T:U}=y,$=o.mul(b,R),q=o.mul(L,j),m=o.mul(o.mulN(k,w),U),x=o.mul(v,N),B=o.sub(o.subN(
-o.mulN(o.addN(b,L),o.addN(R,j)),$),q),S=o.subN(x,m),M=o.addN(x,m),C=o.sub(q,T($)),u=o.mul(B,S),a=o.mul(M,C),g=o.mul(B,C),
-G=o.mul(S,M);return new E(u,a,G,g)}subtract(y){return I(y),this.add(y.negate())}multiply(y){if(!s.isValidNot0(y))throw new RangeError(
+Y:w,Z:b}=this,k=o.sqr(y),v=o.sqr(w),L=o.mul(o.sqr(b),Oe),R=T(k),j=o.addN(y,w),N=o.sub(o.subN(o.sqr(j),k),v),U=o.addN(R,v),
+$=o.subN(U,L),q=o.subN(R,v),m=o.mul(N,$),x=o.mul(U,q),B=o.mul(N,q),S=o.mul($,U);return new E(m,x,S,B)}add(y){I(y);let{d:w}=i,
+{X:b,Y:k,Z:v,T:L}=this,{X:R,Y:j,Z:N,T:U}=y,$=o.mul(b,R),q=o.mul(k,j),m=o.mul(o.mulN(L,w),U),x=o.mul(v,N),B=o.sub(o.subN(
+o.mulN(o.addN(b,k),o.addN(R,j)),$),q),S=o.subN(x,m),M=o.addN(x,m),C=o.sub(q,T($)),u=o.mul(B,S),a=o.mul(M,C),g=o.mul(B,C),
+V=o.mul(S,M);return new E(u,a,V,g)}subtract(y){return I(y),this.add(y.negate())}multiply(y){if(!s.isValidNot0(y))throw new RangeError(
 "invalid scalar: expected 1 <= sc < curve.n");let{p:w,f:b}=F.mulSecret(this,y,c,P);return P([w,b])[0]}multiplyUnsafe(y){
 if(!s.isValid(y))throw new RangeError("invalid scalar: expected 0 <= sc < curve.n");return y===Be?E.ZERO:this.is0()||y===
 Wt?this:F.mulUnsafe(this,y,P)}isSmallOrder(){return this.clearCofactor().is0()}isTorsionFree(){return F.mulUnsafe(this,i.
 n).is0()}toAffine(y){let w=this,b=y;if(b!=null&&typeof b!="bigint")throw new TypeError('"invertedZ" expected bigint, got\
- type='+typeof b);let{X:L,Y:v,Z:k}=w,R=w.is0();b==null&&(b=R?o.create(Ir):o.inv(k));let j=o.mul(L,b),N=o.mul(v,b),U=o.mul(
-k,b);if(R)return{x:o.ZERO,y:o.ONE};if(!o.eql(U,o.ONE))throw new Error("invZ was invalid");return{x:j,y:N}}clearCofactor(){
+ type='+typeof b);let{X:k,Y:v,Z:L}=w,R=w.is0();b==null&&(b=R?o.create(Ir):o.inv(L));let j=o.mul(k,b),N=o.mul(v,b),U=o.mul(
+L,b);if(R)return{x:o.ZERO,y:o.ONE};if(!o.eql(U,o.ONE))throw new Error("invZ was invalid");return{x:j,y:N}}clearCofactor(){
 return c===Wt?this:c===Oe?this.double():c===ys?this.double().double():c===Ir?this.double().double().double():this.multiplyUnsafe(
 c)}toBytes(){let{x:y,y:w}=this.toAffine(),b=o.toBytes(w);return b[b.length-1]|=h(y)?128:0,b}toHex(){return ar(this.toBytes())}toString(){
 return`<Point ${this.is0()?"ZERO":this.toHex()}>`}}let P=A=>Br(E,A),F=new Te(E,f);return F.bits>=6&&E.BASE.precompute(6),
@@ -448,31 +448,31 @@ O=W(o,"adjustScalarBytes"),I=O===void 0?m=>m:O,E=W(o,"domain"),P=E===void 0?(m,x
 ot(m,j.secretKey,"secretKey");let B=ot(r(m),2*x,"hashedSecretKey"),S=I(B.slice(0,x)),M=B.slice(x,2*x),C=F(S);return{head:S,
 prefix:M,scalar:C}}function y(m){let{head:x,prefix:B,scalar:S}=A(m),M=i.multiply(S),C=M.toBytes();return{head:x,prefix:B,
 scalar:S,point:M,pointBytes:C}}function w(m){return y(m).pointBytes}function b(m=Uint8Array.of(),...x){let B=Qe(...x);return F(
-r(P(B,ot(m,void 0,"context"),!!s)))}function L(m,x,B={}){dt(B,{},{},"options"),m=bt(ot(m,void 0,"message"));let S=W(B,"c\
+r(P(B,ot(m,void 0,"context"),!!s)))}function k(m,x,B={}){dt(B,{},{},"options"),m=bt(ot(m,void 0,"message"));let S=W(B,"c\
 ontext");S!==void 0&&(S=bt(ot(S,void 0,"context"))),s&&(m=s(m));let{prefix:M,scalar:C,pointBytes:u}=y(x),a=b(S,M,m),g=i.
-multiply(a).toBytes(),G=b(S,g,u,m),Y=f.create(a+G*C);if(!f.isValid(Y))throw new Error("sign failed: invalid s");let Lt=Qe(
-g,f.toBytes(Y));return ot(Lt,j.signature,"result")}let v={zip215:W(o,"zip215")};function k(m,x,B,S=v){dt(S);let M=W(S,"c\
+multiply(a).toBytes(),V=b(S,g,u,m),Y=f.create(a+V*C);if(!f.isValid(Y))throw new Error("sign failed: invalid s");let kt=Qe(
+g,f.toBytes(Y));return ot(kt,j.signature,"result")}let v={zip215:W(o,"zip215")};function L(m,x,B,S=v){dt(S);let M=W(S,"c\
 ontext"),C=W(S,"zip215"),u=C===void 0?!!v.zip215:C,a=j.signature;m=bt(ot(m,a,"signature")),x=ot(x,void 0,"message"),B=bt(
 ot(B,j.publicKey,"publicKey")),u!==void 0&&ct(u,"zip215"),P(Uint8Array.of(),M===void 0?Uint8Array.of():ot(M,void 0,"cont\
-ext"),!!s),s&&(x=s(x));let g=a/2,G=m.subarray(0,g),Y=vt(m.subarray(g,a)),Lt,bn,gn;try{Lt=e.fromBytes(B,u),bn=e.fromBytes(
-G,u),gn=i.multiplyUnsafe(Y)}catch{return!1}if(!u&&Lt.isSmallOrder())return!1;let Zr=b(M,G,B,x);return bn.add(Lt.multiplyUnsafe(
+ext"),!!s),s&&(x=s(x));let g=a/2,V=m.subarray(0,g),Y=vt(m.subarray(g,a)),kt,bn,gn;try{kt=e.fromBytes(B,u),bn=e.fromBytes(
+V,u),gn=i.multiplyUnsafe(Y)}catch{return!1}if(!u&&kt.isSmallOrder())return!1;let Zr=b(M,V,B,x);return bn.add(kt.multiplyUnsafe(
 Zr)).subtract(gn).clearCofactor().is0()}let R=c.BYTES,j={secretKey:R,publicKey:R,signature:2*R,seed:R};function N(m){return m=
 m===void 0?h(j.seed):m,ot(m,j.seed,"seed")}function U(m){return qt(m)&&m.length===j.secretKey}function $(m,x){x!==void 0&&
 ct(x,"zip215");try{return!!e.fromBytes(m,x===void 0?v.zip215:x)}catch{return!1}}let q={getExtendedPublicKey:y,randomSecretKey:N,
 isValidSecretKey:U,isValidPublicKey:$,toMontgomery(m){if(p===void 0)throw new Error("Montgomery conversion is not suppor\
 ted for this curve");return p(e.fromBytes(m))},toMontgomerySecret(m){if(T===void 0)throw new Error("Montgomery conversio\
 n is not supported for this curve");return T(m)}};return Object.freeze(j),Object.freeze(q),Object.freeze({keygen:Rr(N,w),
-getPublicKey:w,sign:L,verify:k,utils:q,Point:e,lengths:j})}var dn=BigInt(1),Nr=BigInt(2);var ws=BigInt(5),bs=BigInt(8),ln=BigInt("0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffed"),gs={p:ln,n:BigInt(
+getPublicKey:w,sign:k,verify:L,utils:q,Point:e,lengths:j})}var dn=BigInt(1),Nr=BigInt(2);var ws=BigInt(5),bs=BigInt(8),ln=BigInt("0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffed"),gs={p:ln,n:BigInt(
 "0x1000000000000000000000000000000014def9dea2f79cd65812631a5cf5d3ed"),h:bs,a:BigInt("0x7ffffffffffffffffffffffffffffffff\
 fffffffffffffffffffffffffffffec"),d:BigInt("0x52036cee2b6ffe738cc740797779e89800700a4d4141d8ab75eb4dca135978a3"),Gx:BigInt(
 "0x216936d3cd6e53fec0a4e231fdd6dc5c692cc7609525a7b2c9562d608f25d51a"),Gy:BigInt("0x6666666666666666666666666666666666666\
 666666666666666666666666658")};function xs(e){let t=BigInt(10),n=BigInt(20),r=BigInt(40),o=BigInt(80),s=ln,c=e*e%s*e%s,f=ut(
 c,Nr,s)*c%s,l=ut(f,dn,s)*e%s,d=ut(l,ws,s)*l%s,h=ut(d,t,s)*d%s,p=ut(h,n,s)*h%s,T=ut(p,r,s)*p%s,O=ut(T,o,s)*T%s,I=ut(O,o,s)*
-T%s,E=ut(I,t,s)*d%s;return{pow_p_5_8:ut(E,Nr,s)*e%s,b2:c}}function Ur(e){return e[0]&=248,e[31]&=127,e[31]|=64,e}var Lr=BigInt(
+T%s,E=ut(I,t,s)*d%s;return{pow_p_5_8:ut(E,Nr,s)*e%s,b2:c}}function Ur(e){return e[0]&=248,e[31]&=127,e[31]|=64,e}var kr=BigInt(
 "19681161376707505956807079304988542015446066515923890162744021073123829784752");function Es(e,t){let n=ln,r=Q(t*t*t,n),
-o=Q(r*r*t,n),s=xs(e*o).pow_p_5_8,i=Q(e*r*s,n),c=Q(t*i*i,n),f=i,l=Q(i*Lr,n),d=c===e,h=c===Q(-e,n),p=c===Q(-e*Lr,n);return d&&
-(i=f),(h||p)&&(i=l),xr(i,n)&&(i=Q(-i,n)),{isValid:d||h,value:i}}var hn=_r(gs,{uvRatio:Es}),kr=hn.Fp;function As(e){let{y:t}=e;
-return kr.toBytes(kr.div(dn+t,dn-t))}function Ts(e){let t=hn.Fp.BYTES;return rt(e,t),Ur(Ve(e.subarray(0,t))).slice(0,t)}function Bs(e){return vr(hn,Ve,Object.assign({adjustScalarBytes:Ur,toMontgomery:As,toMontgomerySecret:Ts,zip215:!0},e))}
+o=Q(r*r*t,n),s=xs(e*o).pow_p_5_8,i=Q(e*r*s,n),c=Q(t*i*i,n),f=i,l=Q(i*kr,n),d=c===e,h=c===Q(-e,n),p=c===Q(-e*kr,n);return d&&
+(i=f),(h||p)&&(i=l),xr(i,n)&&(i=Q(-i,n)),{isValid:d||h,value:i}}var hn=_r(gs,{uvRatio:Es}),Lr=hn.Fp;function As(e){let{y:t}=e;
+return Lr.toBytes(Lr.div(dn+t,dn-t))}function Ts(e){let t=hn.Fp.BYTES;return rt(e,t),Ur(Ge(e.subarray(0,t))).slice(0,t)}function Bs(e){return vr(hn,Ge,Object.assign({adjustScalarBytes:Ur,toMontgomery:As,toMontgomerySecret:Ts,zip215:!0},e))}
 var pn=Bs({});var Pr="suiprivkey",$r="qpzry9x8gf2tvdw0s3jn54khce6mua7l",Os=[996825010,642813549,513874426,1027748829,705979059],Ss=6;function Fr(e){
 let t=e.trim(),n=/^[A-Za-z0-9+/]{44}$/.test(t)?Uint8Array.fromBase64(t):js(t.toLowerCase());if(n[0]!==xt)throw new TypeError(
 "Invalid key: the ledger accepts only Ed25519 keys.");return n.subarray(1)}function js(e){let t=new RegExp(`^${Pr}1([${$r}\
@@ -480,30 +480,30 @@ let t=e.trim(),n=/^[A-Za-z0-9+/]{44}$/.test(t)?Uint8Array.fromBase64(t):js(t.toL
 ro byte and 32 bytes.");let n=Array.from(t,s=>$r.indexOf(s)),r=Array.from(Pr,s=>s.charCodeAt(0));if(Rs([...r.map(s=>s>>5),
 0,...r.map(s=>s&31),...n])!==1)throw new TypeError("Invalid key: its checksum is wrong, so it may have a typo.");let o=n.
 slice(0,-Ss).reduce((s,i)=>s+i.toString(2).padStart(5,"0"),"");return Uint8Array.from(o.match(/.{8}/g)??[],s=>Number.parseInt(
-s,2))}function Rs(e){return e.reduce((t,n)=>Os.reduce((r,o,s)=>t>>25+s&1?r^o:r,(t&33554431)<<5^n),1)}var yn=32,Vt=class e{address;#e;#t;constructor(t){this.#e=Uint8Array.from(t),this.#t=pn.getPublicKey(this.#e),this.address=
+s,2))}function Rs(e){return e.reduce((t,n)=>Os.reduce((r,o,s)=>t>>25+s&1?r^o:r,(t&33554431)<<5^n),1)}var yn=32,Gt=class e{address;#e;#t;constructor(t){this.#e=Uint8Array.from(t),this.#t=pn.getPublicKey(this.#e),this.address=
 tr(this)}static generate(){return new e(jn(yn))}static fromSeed(t){if(t.length!==yn)throw new RangeError(`A seed has ${yn}\
  bytes, not ${t.length}.`);return new e(t)}static parse(t){return new e(Fr(t))}export(){return Tt([Uint8Array.of(xt),this.#e]).
 toBase64()}getKeyScheme(){return"ED25519"}getPublicKey(){return{toRawBytes:()=>this.#t.slice()}}sign(t){return Promise.resolve(
 pn.sign(t,this.#e))}};var Is=1024,qr="This is not a wallet's key file. Choose a file that this page or the command walrus generate-wallet has \
-saved.";function Mr(){let e=Vt.generate(),t=URL.createObjectURL(new Blob([`${e.export()}
+saved.";function Mr(){let e=Gt.generate(),t=URL.createObjectURL(new Blob([`${e.export()}
 `],{type:"application/octet-stream"}));return D("a",{href:t,download:"wallet.key"}).click(),URL.revokeObjectURL(t),e.address}
 async function Dr(e,t){if(/\.(protocol|network)\.key$/.test(e.name))throw new tt("This is a storage node's key, which do\
 es not belong in a page.");if(e.size>Is)throw new tt(qr);let n=_s(await e.text()),r=(await Jt(t)).find(o=>o.account===n.
 address);if(r)throw new tt(`This key controls the storage node ${pt(r.name)}. Use it only with the command, not in a pag\
-e.`);return n}function _s(e){try{return Vt.parse(e)}catch(t){throw t instanceof TypeError?new tt(qr,{cause:t}):t}}var Cr="walrus-wallet-unanswered:",vs=500,Ns=3e4,Ls=_({bytes:z,done:z,isVote:at});function Hr(e,t,n,r){let o=Cr+t.digest.
+e.`);return n}function _s(e){try{return Gt.parse(e)}catch(t){throw t instanceof TypeError?new tt(qr,{cause:t}):t}}var Cr="walrus-wallet-unanswered:",vs=500,Ns=3e4,ks=_({bytes:z,done:z,isVote:at});function Hr(e,t,n,r){let o=Cr+t.digest.
 toHex(),s=JSON.stringify({bytes:t.bytes.toBase64(),done:n.done,isVote:n.isVote??!1});return localStorage.setItem(o,s),Wr(
 e,o,s,r)}async function mn(e,t){let n=Object.entries(localStorage).filter(([o])=>o.startsWith(Cr)),r=[];for(let[o,s]of n)
-r.push((await Wr(e,o,s,t)).text);return r.length>0?r.join(" "):void 0}async function Wr(e,t,n,r){let o=Ut(n,Ls);for(let s=vs;;s=
-Math.min(2*s,Ns)){let i=await ks(e,o);if(i)return localStorage.removeItem(t),i;r(),await new Promise(c=>setTimeout(c,s))}}
-async function ks(e,{bytes:t,done:n,isVote:r}){try{return Us(await pe(e,"transactions",Uint8Array.fromBase64(t)),n,r)}catch(o){
+r.push((await Wr(e,o,s,t)).text);return r.length>0?r.join(" "):void 0}async function Wr(e,t,n,r){let o=Ut(n,ks);for(let s=vs;;s=
+Math.min(2*s,Ns)){let i=await Ls(e,o);if(i)return localStorage.removeItem(t),i;r(),await new Promise(c=>setTimeout(c,s))}}
+async function Ls(e,{bytes:t,done:n,isVote:r}){try{return Us(await pe(e,"transactions",Uint8Array.fromBase64(t)),n,r)}catch(o){
 let s=ze(o);return s===void 0?void 0:{isDone:s==="EExpiredTransaction"?void 0:!1,text:It(s,r)}}}function Us({reason:e,cost:t},n,r){
 if(e===void 0)return{isDone:!0,text:n};let o=t.other>0n?`Only the fee of ${ft(t.other)} was spent.`:"Nothing was spent.";
-return{isDone:!1,text:`${It(e,r)} ${o}`}}var Se=1000000n;function Vr(e,t){let n=new Uint8Array(32);crypto.getRandomValues(n.subarray(0,16));let r=e.maxFee??t??0n;
-return t===void 0||r<Se?{...e,salt:n}:{...e,maxFee:r-new DataView(n.buffer).getBigUint64(0)%(r/100n)}}async function Gr(e,t,n){let{networkId:r,epoch:o,fees:s}=await Pn(e,void 0),i=await $n(e,t,0,void 0);if(!i?.balance)throw new tt(
+return{isDone:!1,text:`${It(e,r)} ${o}`}}var Se=1000000n;function Gr(e,t){let n=new Uint8Array(32);crypto.getRandomValues(n.subarray(0,16));let r=e.maxFee??t??0n;
+return t===void 0||r<Se?{...e,salt:n}:{...e,maxFee:r-new DataView(n.buffer).getBigUint64(0)%(r/100n)}}async function Vr(e,t,n){let{networkId:r,epoch:o,fees:s}=await Pn(e,void 0),i=await $n(e,t,0,void 0);if(!i?.balance)throw new tt(
 `${Ze} It needs some even for a transaction without a fee.`);let c={networkId:r,sender:t,nonce:i.nonce,expiryEpoch:o+1},
 f=await e.retries(void 0).run(()=>pe(e,"simulate",n.transaction.toBytes(c)));if(f.reason!==void 0)throw new tt(It(f.reason,
 n.isVote??!1));n.amount!==void 0&&Ps(i.balance,n.amount,Un(s));let l=f.cost.storage+f.cost.write,d=f.cost.other-(n.amount??
-0n),h=2n*d>Se?2n*d:Se,p=Vr({...c,maxFee:d>0n?h:void 0},s?.defaultMaxFee),{maxFee:T}=p,O=[...l>0n?[["Storage, at today's \
+0n),h=2n*d>Se?2n*d:Se,p=Gr({...c,maxFee:d>0n?h:void 0},s?.defaultMaxFee),{maxFee:T}=p,O=[...l>0n?[["Storage, at today's \
 price",ft(l)]]:[],["Fee",T===void 0?"none":`${ft(d)}, and at most ${ft(T)}`]];return{header:p,effect:n.describe(f),costs:O}}
 function Ps(e,t,n){if(t+n<=e)return;let r=Rt(e>n?e-n:0n);throw new tt(`The wallet must keep ${Rt(n)} WAL to be able to w\
 ithdraw. You can stake at most ${r} WAL.`)}var wn="The gateway has not answered yet. This page keeps sending the same transaction, which cannot be applied twice.",
@@ -514,7 +514,7 @@ r&&this.#i(r.text)}async act(t,n,r){let o=this.#n;if(!o||document.querySelector(
 ()=>this.#r(t,r,o.account,o.fileName,s));i&&(s.showOutcome(i),i.isDone&&n.reset(),await s.closed,this.#t?.panel.catchFocus())}async#r(t,n,r,o,s){
 let i=this.#e,c=()=>{s.showProgress(wn),this.#i(wn)},f=async()=>{let I=await mn(i,c);if(I!==void 0)return this.#i(I),{isDone:!1,
 text:`Nothing new was sent, because an earlier transaction has been answered only now. ${I}`}},l=await f();if(l)return l;
-let d=await rr(t,{gateway:i,owner:r.address,fields:n}),h=await Gr(i,r.address,d),p=["walrus",...d.command,"--wallet",o,"\
+let d=await rr(t,{gateway:i,owner:r.address,fields:n}),h=await Vr(i,r.address,d),p=["walrus",...d.command,"--wallet",o,"\
 --url",i.url.href.replace(/\/$/,"")];if(!await s.ask(d.title,h,p.map(nr).join(" ")))return;let T=await f();if(T)return T;
 s.showProgress("Sending the transaction.");let O=await Hr(i,await d.transaction.sign(h.header,r),d,c);return this.#i(O.text),
 O}async#a(t){this.#s=!0;try{return await t()}catch(n){return{isDone:!1,text:Xe(n)}}finally{this.#s=!1}}#f(){this.#o=Mr(),

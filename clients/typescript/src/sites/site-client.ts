@@ -8,7 +8,7 @@ import { getBlobObject, getUrl, listOwned } from '../ledger/queries.ts';
 import { Transaction } from '../ledger/transaction.ts';
 import type { Network } from '../network.ts';
 import type { CallOptions } from '../options.ts';
-import { checkShortening, type MovedSite, type MoveOptions } from './shortening.ts';
+import type { MovedSite, MoveOptions } from './shortening.ts';
 import { isSiteName, readPointer, type SitePointer, type WalrusSite, writePointer } from './site.ts';
 
 export interface CreateSiteOptions extends CallOptions {
@@ -84,6 +84,7 @@ export class WalrusSiteClient {
     const sender = this.#network.requireSender();
     const blobIds = await this.#requireCollection(collectionId, signal);
     if (collectionId === site.collectionId) return site;
+    const { checkShortening } = await import('./shortening.ts');
     const shortened = await checkShortening(this.#network, site, { collectionId, blobIds }, options);
     const moved = { ...site, collectionId, previousCollectionId: site.collectionId };
     const transaction = new Transaction();
