@@ -143,7 +143,7 @@ public sealed class AppHostPackageTests(ITestOutputHelper output) : IDisposable
     {
         const string Ready = "Ready ";
         string[] arguments = ["--developer", "true", "--environment", "Development", .. options];
-        Process host = _user.Start("dotnet", ["Host/bin/Debug/Host.dll", .. arguments]);
+        Process host = _user.Start("dotnet", [UserFolder.ProgramOf("Host"), .. arguments]);
         Task<string> errors = host.StandardError.ReadToEndAsync();
         string? line;
         do

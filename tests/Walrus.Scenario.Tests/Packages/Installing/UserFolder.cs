@@ -62,7 +62,6 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
                 <TargetFramework>{Repository.TargetFramework}</TargetFramework>
-                <AppendTargetFrameworkToOutputPath>false</AppendTargetFrameworkToOutputPath>
                 <ImplicitUsings>enable</ImplicitUsings>
               </PropertyGroup>
               <ItemGroup><PackageReference Include="{package}" Version="{_version}" />{items}</ItemGroup>
@@ -119,8 +118,9 @@ internal sealed partial class UserFolder(ITestOutputHelper? output) : IDisposabl
         return text[0].Trim();
     }
 
-    public Task<string> RunProjectAsync(string name, params string[] arguments) =>
-        RunAsync("dotnet", [$"{name}/bin/Debug/{Path.GetFileName(name)}.dll", .. arguments]);
+    public static string ProgramOf(string project) => $"{project}/bin/Debug/{Repository.TargetFramework}/{Path.GetFileName(project)}.dll";
+
+    public Task<string> RunProjectAsync(string name, params string[] arguments) => RunAsync("dotnet", [ProgramOf(name), .. arguments]);
 
     public void Dispose()
     {
