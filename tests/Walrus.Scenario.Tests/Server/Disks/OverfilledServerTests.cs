@@ -39,6 +39,9 @@ public sealed class OverfilledServerTests
         await server.RestartAsync(disks, Options);
         await AdvanceAsync(server, epochs: 2);
 
+        // A node that failed a proof for the shard that did not fit may count again only after it has passed a challenge.
+        await server.Gateway.WaitForAsync("the nodes have their shards", static status => status.IsSettled());
+        await AdvanceAsync(server, epochs: 1);
         await server.Gateway.WaitForAsync("the margin is back", static status => status.IsSettled() && status.DiskTolerance?.Reads == 1);
         blobs.Add(await CompactBlob.StoreAsync(server.Gateway, 50_000));
         disks[(dead + 1) % disks.Length].Unplug();
