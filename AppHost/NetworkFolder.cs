@@ -1,5 +1,5 @@
-using Walrus.Client.Founding;
 using Walrus.Core;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.AppHost;

@@ -1,4 +1,4 @@
-using Walrus.Client.Founding;
+using Walrus.Ledger.Founding;
 
 namespace Walrus.AppHost;
 

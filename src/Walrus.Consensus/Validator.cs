@@ -1,3 +1,8 @@
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Heights;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+
 namespace Walrus.Consensus;
 
 /// <summary>

@@ -1,7 +1,7 @@
 namespace Walrus.Core;
 
 /// <summary>The base class for all exceptions that are caused by input that violates the protocol.</summary>
-public abstract class ProtocolException : Exception
+internal abstract class ProtocolException : Exception
 {
     /// <summary>Creates the exception with a message.</summary>
     protected ProtocolException(string message) : base(message) { }

@@ -17,18 +17,20 @@ using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.SignIn;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Health;
-using Walrus.Grains.History;
-using Walrus.Grains.Holders;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Holders;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard;
 
 /// <summary>Adds the dashboard to a web application that is one of several listeners in a process.</summary>
-public static class DashboardApp
+internal static class DashboardApp
 {
     // A viewer that is disconnected for longer than this gets a new page.
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);

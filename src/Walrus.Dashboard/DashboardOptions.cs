@@ -8,7 +8,7 @@ namespace Walrus.Dashboard;
 
 /// <summary>The settings that the host gives the dashboard.</summary>
 /// <param name="GatewayPort">The port of this process's gateway, from which browsers get blobs, or null if there is none.</param>
-public sealed record DashboardOptions(int? GatewayPort)
+internal sealed record DashboardOptions(int? GatewayPort)
 {
     /// <summary>Whether the server was started with <c>--dev</c>, which enables fault injection from the dashboard.</summary>
     public bool IsDevelopment { get; init; }

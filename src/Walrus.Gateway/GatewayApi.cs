@@ -21,11 +21,11 @@ using Walrus.Gateway.Payments;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Relaying;
 using Walrus.Gateway.Resuming;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Notifying;
-using Walrus.Grains.Time;
-using Walrus.OpenApi.Pages;
+using Walrus.Runtime.Http.OpenApi;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Notifying;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Spooling;
 
@@ -34,7 +34,7 @@ namespace Walrus.Gateway;
 /// <summary>
 /// Maps the gateway's routes: publisher, aggregator, ledger API and, where they are allowed, the admin API and the development controls.
 /// </summary>
-public static class GatewayApi
+internal static class GatewayApi
 {
     /// <summary>Maps the routes using <paramref name="services"/>. The replica must already have read the genesis.</summary>
     public static IEndpointRouteBuilder MapWalrusGateway(this IEndpointRouteBuilder routes, IServiceProvider services)

@@ -8,7 +8,7 @@ namespace Walrus.Gateway;
 /// <summary>
 /// The operator's settings for a gateway. They are passed as one object from the command line to the code that uses them.
 /// </summary>
-public record GatewaySettings
+internal record GatewaySettings
 {
     /// <summary>The maximum body size of <c>PUT /v1/blobs</c> in bytes, or null to use the network's blob size limit.</summary>
     public long? MaxBodySize { get; init; }
@@ -47,7 +47,7 @@ public record GatewaySettings
 }
 
 /// <summary>A gateway's settings, with the keys and the folder that its process opened for it.</summary>
-public sealed record GatewayOptions : GatewaySettings
+internal sealed record GatewayOptions : GatewaySettings
 {
     /// <summary>Creates options with the default settings.</summary>
     public GatewayOptions() { }
@@ -74,7 +74,7 @@ public sealed record GatewayOptions : GatewaySettings
 }
 
 /// <summary>Limits on a gateway's concurrent work.</summary>
-public sealed record GatewayLimits
+internal sealed record GatewayLimits
 {
     /// <summary>
     /// The maximum number of uploads that are being received, queued or stored. Further uploads get a 429 before they send their body.
@@ -103,7 +103,7 @@ public sealed record GatewayLimits
 }
 
 /// <summary>Settings of the aggregator: which blobs it serves, and with which headers.</summary>
-public sealed record ReadingOptions
+internal sealed record ReadingOptions
 {
     private readonly long? _quiltMemory;
 

@@ -10,19 +10,29 @@ using Walrus.Client.Work;
 using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Consensus;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
-using Walrus.Grains.History;
-using Walrus.Grains.Holders;
-using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Checkpoints.Sources;
+using Walrus.Runtime.Consensus;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Holders;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Following;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Joining;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Runtime.Replication.State;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
@@ -32,7 +42,7 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Grains;
 
 /// <summary>The dependencies of one process's actors.</summary>
-public sealed record ActorParts
+internal sealed record ActorParts
 {
     /// <summary>The network's founding configuration.</summary>
     public required LedgerFounding Founding { get; init; }
@@ -71,7 +81,7 @@ public sealed record ActorParts
     internal ConsensusDependencies Consensus { get; init; } = new();
 
     /// <summary>The keys that this process can read; null if it has only its own nodes' keys.</summary>
-    internal Client.Founding.KeyRing? Keys { get; init; }
+    internal Walrus.Ledger.Founding.KeyRing? Keys { get; init; }
 
     /// <summary>The limits on fees and refills.</summary>
     internal SpendingDependencies Spending { get; init; } = new();

@@ -10,28 +10,28 @@ using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Collections;
 using Walrus.Gateway.Development;
+using Walrus.Gateway.Keeper;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
 using Walrus.Grains.Blobs;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Placement;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Outlook;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Transport;
-using Walrus.Keeper;
 using Walrus.Ledger.Releases;
 using Walrus.Node;
 using Walrus.Node.Challenges;
 using Walrus.Node.Healing;
 using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Placement;
 using Walrus.S3;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Spooling;
@@ -39,7 +39,7 @@ using Walrus.Storage.Spooling;
 namespace Walrus.Hosting;
 
 /// <summary>Registers the roles of a process. Both the server and the test network use these methods.</summary>
-public static class WalrusHostingExtensions
+internal static class WalrusHostingExtensions
 {
     /// <summary>
     /// Adds the services that every process needs (clock, replica and actors), and the process's storage nodes and gateway. The host must

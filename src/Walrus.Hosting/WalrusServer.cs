@@ -4,8 +4,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Core.Buffers;
 using Walrus.Core.Platforms;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Dashboard;
@@ -23,13 +21,15 @@ using Walrus.Hosting.Start;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Stores;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.S3.Catalog;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting;
 
 /// <summary>The server program: it parses the options, runs the roles and returns an exit code.</summary>
-public static class WalrusServer
+internal static class WalrusServer
 {
     private const int Stopped = 0;
     private const int Failed = ServerFailure.ExitCode;

@@ -15,7 +15,7 @@ namespace Walrus.Ledger;
 /// Checks the invariants that hold after every transaction and can be verified from the state alone. The cost is proportional to the size
 /// of the state, so it is meant for tests and for checks at epoch changes.
 /// </summary>
-public static class LedgerInvariants
+internal static class LedgerInvariants
 {
     /// <summary>
     /// Returns a message for each invariant that the ledger's current state violates. The list is empty for a consistent ledger.

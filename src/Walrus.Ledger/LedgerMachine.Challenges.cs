@@ -12,7 +12,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger;
 
 /// <content>Queries of the current epoch's storage challenge, as of the latest block.</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>The nonces, openings, commitments and disputes of this epoch.</summary>
     public EpochChallenge Challenge => _state.Challenge.Value;

@@ -10,7 +10,7 @@ namespace Walrus.Ledger;
 /// Lets the queue of pending transactions detect duty transactions that would fail. A block omits such a transaction without consuming its
 /// nonce.
 /// </content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     // Caches the trial run of each kind of network-wide duty until the next block. A run can be costly and is the same for all senders.
     private readonly Dictionary<Type, (LedgerHead Head, bool Fails)> _triedSteps = [];

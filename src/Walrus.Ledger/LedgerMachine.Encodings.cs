@@ -7,7 +7,7 @@ using Walrus.Ledger.Queries;
 namespace Walrus.Ledger;
 
 /// <content>Queries about the encodings of blobs, as of the latest block.</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>The total encoded size of the certified column blobs.</summary>
     internal ulong EncodedColumnBytes => _indexes.Columns.EncodedBytes;

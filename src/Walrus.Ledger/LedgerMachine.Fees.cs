@@ -5,7 +5,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger;
 
 /// <content>The fees that the next block would charge (<c>docs/spec/fees.md</c>).</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     private readonly RecentUse _recentUse = new();
 

@@ -8,7 +8,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger;
 
 /// <content>Forecasts of hypothetical operations. They do not change the state.</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>Forecasts the effect of staking with a node, by the rules of staking and selection.</summary>
     /// <param name="amount">The amount in FROST.</param>

@@ -7,7 +7,7 @@ using Walrus.Ledger.Subsidies;
 namespace Walrus.Ledger;
 
 /// <content>Queries of governance and subsidies, as of the latest block.</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>The protocol version, which is 1 plus the number of active features.</summary>
     public ulong ProtocolVersion => _state.Markets.Governance.Value.ProtocolVersion;

@@ -6,7 +6,7 @@ using Walrus.Ledger.Pools;
 namespace Walrus.Ledger;
 
 /// <content>Queries of storage pools, deny lists and event blobs, as of the latest block.</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>The progress of storing the event stream on the network.</summary>
     public EventBlobState EventBlobs => _state.Markets.EventBlobs.Value;

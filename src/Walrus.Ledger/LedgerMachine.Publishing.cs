@@ -7,7 +7,7 @@ using Walrus.Ledger.Publishing;
 
 namespace Walrus.Ledger;
 
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     internal PublishedObjects Published => _indexes.Published;
 

@@ -15,7 +15,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger;
 
 /// <content>Read-only queries, as of the latest block.</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>The current epoch.</summary>
     public Epoch Epoch => _state.Now;

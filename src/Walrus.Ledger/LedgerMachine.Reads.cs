@@ -4,7 +4,7 @@ using Walrus.Ledger.Reads;
 namespace Walrus.Ledger;
 
 /// <content>Queries of paid reads, as of the latest block.</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>Returns the payment channel from a reader to a gateway, or null if there is none.</summary>
     public ReadChannel? FindChannel(Address reader, Address gateway) =>

@@ -10,7 +10,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger;
 
 /// <content>Tracks which software release each node runs, and detects blocks that require a later release (control plane 8.5).</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>Returns the software release that a node runs, according to the ledger.</summary>
     internal Release ReleaseOf(StorageNode node) => ReleaseAgreement.Of(_state, node);

@@ -5,7 +5,7 @@ using Walrus.Ledger.Renewing;
 namespace Walrus.Ledger;
 
 /// <content>Queries of the capacity for sale and of storage price spikes (<c>docs/spec/renewals.md</c>).</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>The maximum number of encoded bytes that may be sold for an epoch.</summary>
     internal ulong CapacityForSale => SpaceMarket.Capacity(_state);

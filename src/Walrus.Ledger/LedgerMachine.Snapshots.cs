@@ -14,7 +14,7 @@ namespace Walrus.Ledger;
 /// <content>
 /// Taking and restoring snapshots. A snapshot is taken between two blocks, and is written while more blocks are appended.
 /// </content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     private const int LeavesAtATime = 4096;
 

@@ -11,7 +11,7 @@ using Walrus.Ledger.Staking;
 namespace Walrus.Ledger;
 
 /// <content>Queries of stake and committee candidates, as of the latest block.</content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     /// <summary>The candidates for selection and their stakes, in the order that breaks ties.</summary>
     public ImmutableArray<ActiveSetEntry> ActiveSet => _state.ActiveSet.Value.Entries;

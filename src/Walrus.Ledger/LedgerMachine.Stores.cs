@@ -12,7 +12,7 @@ namespace Walrus.Ledger;
 /// Ledgers that keep their state in a store. Each block is one batch, written as the last step of its commit. Any call may throw a
 /// <see cref="StateStoreException"/>. If that happens while a block is committed, the ledger must be opened again.
 /// </content>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     private StoreSession? _session;
 

@@ -21,7 +21,7 @@ namespace Walrus.Ledger;
 /// disk or the network. It is not thread-safe. Callers must hold a shared lock for queries and <see cref="Simulate"/>, and an exclusive
 /// lock for <see cref="Produce"/> and <see cref="Apply"/>.
 /// </summary>
-public sealed partial class LedgerMachine
+internal sealed partial class LedgerMachine
 {
     private readonly LedgerVerifiers _verifiers;
     private readonly RecentEvents _events;

@@ -3,7 +3,7 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Ledger;
 
 /// <summary>Runtime options for a <see cref="LedgerMachine"/>. They do not affect the ledger's results.</summary>
-public sealed record LedgerOptions
+internal sealed record LedgerOptions
 {
     /// <summary>The maximum number of blocks whose events are kept in memory.</summary>
     public int RetainedBlocks { get; init; } = 1024;

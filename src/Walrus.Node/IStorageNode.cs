@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 using Walrus.Core.Signatures;
-using Walrus.Node.Migration;
+using Walrus.Node.Shards;
 
 namespace Walrus.Node;
 
@@ -14,7 +14,7 @@ namespace Walrus.Node;
 /// <see cref="StorageNodeReason.IndexOutOfRange"/>. Input memory is valid until the returned task completes. Returned memory is owned by
 /// the caller and has exactly the length of the body.
 /// </summary>
-public interface IStorageNode
+internal interface IStorageNode
 {
     /// <summary>The network's encoding parameters, which determine the size limits for request bodies.</summary>
     RedStuffParameters Parameters { get; }

@@ -2,17 +2,17 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Reading;
 using Walrus.Grains;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Nodes.Shards;
-using Walrus.Grains.Time;
+using Walrus.Node.Challenges;
 using Walrus.Node.Expiry;
 using Walrus.Node.Healing;
+using Walrus.Node.Healing.Compact;
 using Walrus.Node.Lifecycle;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node;
 
@@ -33,7 +33,7 @@ internal static class NodeServices
         services.AddSingleton<BundleTransfer>();
 
         services.AddSingleton(CreateChallengeMembers);
-        services.AddSingleton<Grains.Outlook.IOutlookSource, Challenges.ChallengeOutlook>();
+        services.AddSingleton<Walrus.Runtime.Operations.Outlook.IOutlookSource, Challenges.ChallengeOutlook>();
         services.AddSingleton<NodeMaintenanceRegistry>().AddJob<ExpiryJob>().AddJob<AuditJob>().AddJob<HandoverJob>();
         services.AddHostedService<NodeJobs<NodeDriver>>();
     }

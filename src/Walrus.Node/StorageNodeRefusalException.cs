@@ -4,7 +4,7 @@ using Walrus.Client.StorageNodes;
 namespace Walrus.Node;
 
 /// <summary>Thrown when a storage node rejects a request for a reason that the protocol defines.</summary>
-public sealed class StorageNodeRefusalException : Exception
+internal sealed class StorageNodeRefusalException : Exception
 {
     /// <summary>Creates a refusal with a message.</summary>
     public StorageNodeRefusalException(StorageNodeReason reason, string message) : base(message) => Reason = reason;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Outlook;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;

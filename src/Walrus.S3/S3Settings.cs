@@ -9,7 +9,7 @@ namespace Walrus.S3;
 /// <summary>
 /// The operator's settings for the S3 interface. They are passed unchanged from the command line to the code that uses them.
 /// </summary>
-public sealed record S3Settings
+internal sealed record S3Settings
 {
     /// <summary>The suffix after a bucket's name in the host name of its website.</summary>
     internal const string WebsiteLabel = ".s3-website";
@@ -84,7 +84,7 @@ internal sealed record NotificationLimits
 /// <summary>An S3 access key with its secret.</summary>
 /// <param name="AccessKey">The key's id.</param>
 /// <param name="SecretKey">The secret that signs requests.</param>
-public sealed record S3Credentials(string AccessKey, string SecretKey)
+internal sealed record S3Credentials(string AccessKey, string SecretKey)
 {
     /// <summary>Returns only the key's id, so that the secret never appears in logs.</summary>
     public override string ToString() => AccessKey;

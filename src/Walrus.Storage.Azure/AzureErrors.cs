@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using Azure;
 using Azure.Identity;
 
-namespace Walrus.Storage;
+namespace Walrus.Storage.Azure;
 
 /// <summary>Translates Azure Storage errors into this project's exceptions.</summary>
 internal static class AzureErrors

@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>Limits the rate of bulk reads, so that the disk stays available for other work. Concurrent callers share the rate.</summary>
-public sealed class ReadPace(ScrubOptions options)
+internal sealed class ReadPace(ScrubOptions options)
 {
     // Delays below the timer resolution are skipped and added to the next delay.
     private static readonly TimeSpan ShortestWait = TimeSpan.FromMilliseconds(20);

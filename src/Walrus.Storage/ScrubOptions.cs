@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>Options that limit how fast a store or journal is scanned for damage.</summary>
-public sealed record ScrubOptions
+internal sealed record ScrubOptions
 {
     /// <summary>The maximum number of bytes read per second. At the default of 32 MiB, 1 TiB takes nine hours.</summary>
     public long BytesPerSecond { get; init; } = 32 << 20;

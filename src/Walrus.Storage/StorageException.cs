@@ -1,7 +1,7 @@
 namespace Walrus.Storage;
 
 /// <summary>The base class for storage errors, such as a locked, damaged or full store, or an unknown format.</summary>
-public abstract class StorageException : Exception
+internal abstract class StorageException : Exception
 {
     /// <summary>Creates the exception with a message.</summary>
     protected StorageException(string message) : base(message) { }

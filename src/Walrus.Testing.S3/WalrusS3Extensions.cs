@@ -15,7 +15,7 @@ public static class WalrusS3Extensions
     /// <summary>Creates a client that reaches the buckets in memory. The caller must dispose it.</summary>
     /// <param name="buckets">The network's S3 interface.</param>
     /// <param name="key">A key from <see cref="WalrusTestBuckets.CreateKeyAsync"/>, or null for the root key.</param>
-    public static IAmazonS3 CreateClient(this WalrusTestBuckets buckets, S3Credentials? key = null)
+    public static IAmazonS3 CreateClient(this WalrusTestBuckets buckets, WalrusTestKey? key = null)
     {
         ArgumentNullException.ThrowIfNull(buckets);
         AmazonS3Config config = WalrusS3Client.CreateConfig(buckets.Url);

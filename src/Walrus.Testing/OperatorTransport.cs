@@ -1,14 +1,18 @@
 using Microsoft.AspNetCore.Hosting;
-using Walrus.Client.Founding;
-using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Consensus;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Consensus.Wire;
 
 namespace Walrus.Testing;
 

@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Replication.History;
 
 namespace Walrus.Testing;
 

@@ -5,17 +5,19 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Client.Writing;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Hosting;
 using Walrus.Hosting.Gateway;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
+using Walrus.Hosting.Silos;
 using Walrus.Hosting.Start;
 using Walrus.Hosting.Transport;
+using Walrus.Ledger.Founding;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;
@@ -87,8 +89,7 @@ public sealed partial class WalrusNetwork
     {
         Gateway?.Dispose();
         Gateway = new HttpClient(CreateGatewayHandler()) { BaseAddress = new Uri("http://localhost") };
-        Client = new WalrusTestClient(Gateway);
-        S3.Links?.Follow(Clock);
+        S3.Links?.Follow(Services(0).GetRequiredService<ClockDriver>());
     }
 
     private async Task WaitUntilOpenAsync(CancellationToken cancellationToken)

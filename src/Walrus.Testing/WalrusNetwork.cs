@@ -1,28 +1,30 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Payments;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
-using Walrus.Hosting;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
+using Walrus.Hosting.Silos;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
@@ -112,10 +114,6 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     /// <summary>The Orleans test cluster that hosts the silos.</summary>
     public InProcessTestCluster Cluster => _cluster.WithClient(_silos.Values);
 
-    /// <summary>An older client, kept for existing tests. Use <see cref="Walrus"/>.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public WalrusTestClient Client { get; private set; } = null!;
-
     /// <summary>The gateway's HTTP interfaces.</summary>
     public HttpClient Gateway { get; private set; } = null!;
 
@@ -129,16 +127,18 @@ public sealed partial class WalrusNetwork : IAsyncDisposable
     public IReadOnlyList<WalrusTestOperator> Operators { get; }
 
     /// <summary>Advances the network's time.</summary>
-    public ClockDriver Clock => Services(0).GetRequiredService<ClockDriver>();
+    public WalrusTestClock Clock => new(Services(0).GetRequiredService<ClockDriver>());
 
     /// <summary>The ledger as the first silo sees it.</summary>
-    public LedgerReplica Ledger => Services(0).GetRequiredService<LedgerReplica>();
+    internal LedgerReplica Ledger => Services(0).GetRequiredService<LedgerReplica>();
 
     /// <summary>The journal that all silos follow.</summary>
-    public ILedgerJournal Journal => _journal;
+    internal ILedgerJournal Journal => _journal;
 
-    /// <summary>The network's genesis.</summary>
-    public Genesis Genesis => _genesis;
+    /// <summary>The constants with which the network was created.</summary>
+    public WalrusTestGenesis Genesis => new(_genesis);
+
+    internal Genesis LedgerGenesis => _genesis;
 
     /// <summary>Starts a network and waits until a quorum of its nodes has opened the first epoch.</summary>
     public static Task<WalrusNetwork> StartAsync(WalrusNetworkOptions? options = null) => StartAsync(options, CancellationToken.None);

@@ -1,9 +1,9 @@
 using Walrus.Core.Messages;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
-using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Networks;
+using Walrus.Node.Healing;
 using Walrus.S3;
 using Walrus.Storage.Slivers;
 
@@ -112,19 +112,26 @@ public sealed record WalrusNetworkOptions
     /// <summary>
     /// The options for scanning the nodes' disks for corruption. By default, nodes detect corruption only when they read the data.
     /// </summary>
-    public ScrubPlan? Scrub { get; init; }
+    internal ScrubPlan? Scrub { get; init; }
 
     /// <summary>Controls when the gateway settles the payments that readers owe it.</summary>
-    public SettlementOptions Settlement { get; init; } = new();
+    internal SettlementOptions Settlement { get; init; } = new();
 
     /// <summary>The memory limit for the encoded slivers of concurrent uploads, in bytes.</summary>
     public long EncodeMemory { get; init; } = 256 << 20;
 
     /// <summary>The token of the gateway's admin API, which is off by default.</summary>
-    public AdminToken? AdminToken { get; init; }
+    internal AdminToken? AdminToken { get; init; }
 
-    /// <summary>The settings of the S3 interface.</summary>
-    public S3Settings S3 { get; init; } = new();
+    /// <summary>The options of the S3 interface.</summary>
+    public WalrusS3Options S3 { get; init; } = new();
+
+    /// <summary>All of the server's settings for S3, including those that <see cref="S3"/> does not offer.</summary>
+    internal S3Settings S3Settings
+    {
+        get => S3.Settings;
+        init => S3 = new() { Settings = value };
+    }
 
     /// <summary>The total capacity of the founding nodes, in encoded bytes. Each node offers an equal share.</summary>
     internal long NodeCapacity { get; init; } = 1L << 40;
@@ -144,5 +151,5 @@ public sealed record WalrusNetworkOptions
     /// <summary>
     /// The transport that the nodes listen on and are reached through, or null to use an in-memory transport without ports.
     /// </summary>
-    public INodeTransport? Transport { get; init; }
+    internal INodeTransport? Transport { get; init; }
 }

@@ -1,15 +1,15 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Contracts.Nodes;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Testing;
@@ -27,7 +27,7 @@ public sealed class WalrusTestNode
     public int Index { get; }
 
     /// <summary>The node's sliver store.</summary>
-    public ISliverStore Store => _network.StoreOf(Index);
+    internal ISliverStore Store => _network.StoreOf(Index);
 
     /// <summary>Stops the node: it refuses connections and signs nothing.</summary>
     public Task StopAsync() => Control("stop").StopAsync(Index, CancellationToken.None);
@@ -37,7 +37,7 @@ public sealed class WalrusTestNode
 
     /// <summary>Injects a fault into the node's stored data or its future responses.</summary>
     [OverloadResolutionPriority(1)]
-    public Task InjectAsync(NodeFault fault)
+    internal Task InjectAsync(NodeFault fault)
     {
         ArgumentNullException.ThrowIfNull(fault);
         if (fault.Kind == NodeFaultKind.Slow)

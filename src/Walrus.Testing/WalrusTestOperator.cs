@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Payments;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Transport;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 
@@ -43,7 +43,7 @@ public sealed class WalrusTestOperator
     public int Index { get; }
 
     /// <summary>The ledger as this operator sees it.</summary>
-    public LedgerReplica Ledger => _network.Services(Index).GetRequiredService<LedgerReplica>();
+    internal LedgerReplica Ledger => _network.Services(Index).GetRequiredService<LedgerReplica>();
 
     /// <summary>Whether the operator is cut off from all other operators, in both directions.</summary>
     public bool IsCutOff { get; set; }

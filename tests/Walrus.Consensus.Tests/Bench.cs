@@ -1,3 +1,8 @@
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+using Walrus.Consensus.Tests.Simulation;
+
 namespace Walrus.Consensus.Tests;
 
 /// <summary>

@@ -1,3 +1,8 @@
+using Walrus.Consensus.Heights;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+using Walrus.Consensus.Tests.Exploration;
+
 namespace Walrus.Consensus.Tests;
 
 public sealed class ValidatorTests

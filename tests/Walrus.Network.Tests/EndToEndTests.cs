@@ -1,11 +1,12 @@
 using System.Text;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Events;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.S3;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Network.Tests;
 
 /// <summary>Contains one test for each main use of the product. These are the only fast tests that start their own network.</summary>
 public sealed class EndToEndTests

@@ -1,5 +1,5 @@
-using Walrus.Cli.Tests.Support;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Support.S3;
 using Walrus.Support.Servers;
 
 [assembly: AssemblyFixture(typeof(LiveNetwork))]

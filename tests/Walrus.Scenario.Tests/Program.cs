@@ -1,7 +1,9 @@
 using Walrus.Hosting;
+using Walrus.Scenario.Tests.Server.Crashes;
+using Walrus.Scenario.Tests.Server.OldData;
 using Xunit.MicrosoftTestingPlatform;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests;
 
 /// <summary>
 /// Runs the tests. It can also run as a server that a test kills, or record data for upgrade tests with <c>record Walrus.Server.dll

@@ -1,5 +1,5 @@
 using Walrus.Core.Platforms;
-using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
 namespace Walrus.Storage.Tests;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Snapshots;
 using Walrus.Support.Stores;
 
@@ -21,7 +21,7 @@ public sealed class KillPointTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     /// <summary>The operations before which the process is killed. In each case, the previous operation has completed.</summary>
-    public static TheoryData<string, string, DeviceOperationKind, int> Points => new()
+    internal static TheoryData<string, string, DeviceOperationKind, int> Points => new()
     {
         { "lock not taken", "store", DeviceOperationKind.Lock, 1 },
         { "store has no identity yet", "store", DeviceOperationKind.Write, 1 },
@@ -63,7 +63,7 @@ public sealed class KillPointTests : IDisposable
 
     [Theory, Scenario]
     [MemberData(nameof(Points))]
-    public async Task Acknowledged_data_survives_a_kill_at_each_point(string point, string subject, DeviceOperationKind kind, int count)
+    internal async Task Acknowledged_data_survives_a_kill_at_each_point(string point, string subject, DeviceOperationKind kind, int count)
     {
         string[] said = await SecondProcess.RunUntilKilledAsync(_folder.Path, new KillPoint(subject, kind, count), Cancel);
         TestContext.Current.SendDiagnosticMessage($"{subject}, {point}: {said.Length} acknowledged");

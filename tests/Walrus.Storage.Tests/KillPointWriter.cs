@@ -3,6 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Snapshots;
 using Walrus.Support.Stores;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Tests.Slivers;
 using Walrus.Support.Stores;
 

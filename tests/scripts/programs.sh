@@ -8,7 +8,7 @@ system_tests=Walrus.System.Tests
 # These projects are not in the solution, so that `dotnet test` does not build them.
 outside_solution=("$scenario_tests" "$system_tests")
 # The namespaces of the system tests with clusters of processes. They have deadlines, so they run last.
-clusters='Walrus.Cluster.*'
+clusters='Walrus.System.Tests.Cluster*'
 # The projects whose selected tests need root.
 privileged=
 # The command through which test programs are started, if any.

@@ -1,6 +1,6 @@
 using Aspire.Hosting.ApplicationModel;
-using Walrus.Client.Founding;
 using Walrus.Core;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 
 namespace Aspire.Hosting;

@@ -1,4 +1,3 @@
-using Walrus.Client.Founding;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
@@ -8,6 +7,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
 
 namespace Aspire.Hosting;

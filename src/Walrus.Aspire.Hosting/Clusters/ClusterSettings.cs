@@ -1,7 +1,7 @@
 using System.Net;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 
 namespace Aspire.Hosting;

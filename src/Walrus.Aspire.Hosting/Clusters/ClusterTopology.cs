@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Orleans;
-using Walrus.Client.Founding;
+using Walrus.Ledger.Founding;
 
 namespace Aspire.Hosting;
 

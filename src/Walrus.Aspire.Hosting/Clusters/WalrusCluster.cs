@@ -3,9 +3,9 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Client.Text;
+using Walrus.Ledger.Founding;
 
 namespace Aspire.Hosting;
 

@@ -1,6 +1,6 @@
-using Walrus.Client.Founding;
-using Walrus.Storage.Clusters;
-using Walrus.Storage.Recovery;
+using Walrus.Ledger.Founding;
+using Walrus.Storage.Postgres.Clusters;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.Cli.Founding;
 

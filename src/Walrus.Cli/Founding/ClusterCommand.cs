@@ -3,13 +3,13 @@ using System.Text.Json;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Verification;
-using Walrus.Client.Founding;
 using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Parameters;
 using Walrus.Ledger.Challenges;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
-using Walrus.Storage.Clusters;
+using Walrus.Storage.Postgres.Clusters;
 
 namespace Walrus.Cli.Founding;
 

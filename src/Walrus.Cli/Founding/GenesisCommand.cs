@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
-using Walrus.Client.Founding;
 using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Founding;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Walrus.Cli.Options;
-using Walrus.Client.Founding;
 using Walrus.Client.Text;
 using Walrus.Core;
 using Walrus.Core.Files;
@@ -9,6 +8,7 @@ using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Cli.Founding;

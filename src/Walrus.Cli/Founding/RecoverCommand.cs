@@ -2,8 +2,8 @@ using System.CommandLine;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Text;
-using Walrus.Storage.Clusters;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Clusters;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.Cli.Founding;
 

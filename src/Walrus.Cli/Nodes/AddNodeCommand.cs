@@ -3,7 +3,6 @@ using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Staking;
-using Walrus.Client.Founding;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Text;
@@ -14,7 +13,8 @@ using Walrus.Core.Signatures;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
-using Walrus.Storage.Clusters;
+using Walrus.Ledger.Founding;
+using Walrus.Storage.Postgres.Clusters;
 
 using Command = System.CommandLine.Command;
 

@@ -4,15 +4,15 @@ using Walrus.Cli.Information;
 using Walrus.Cli.Network;
 using Walrus.Cli.Output;
 using Walrus.Cli.Staking;
-using Walrus.Client.Founding;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
-using Walrus.Storage.Clusters;
+using Walrus.Storage.Postgres.Clusters;
 
 namespace Walrus.Cli.Nodes;
 

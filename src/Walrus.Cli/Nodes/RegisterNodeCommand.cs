@@ -3,7 +3,6 @@ using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Staking;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;

@@ -7,7 +7,7 @@ namespace Walrus.Client.Auditing;
 /// Recomputes an epoch's challenge from its transcript, and explains why each shard was or was not paid. It does no I/O, and assumes only
 /// that the transcript has the network's real committee and hash chain.
 /// </summary>
-public sealed class ChallengeAudit
+internal sealed class ChallengeAudit
 {
     private readonly ChallengeTranscript _transcript;
     private readonly TranscriptCommittee _committee;

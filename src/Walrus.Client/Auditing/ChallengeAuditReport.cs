@@ -5,13 +5,13 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Auditing;
 
 /// <summary>Thrown when the results in a challenge transcript do not follow from its evidence.</summary>
-public sealed class ChallengeAuditException : ProtocolException
+internal sealed class ChallengeAuditException : ProtocolException
 {
     internal ChallengeAuditException(string message) : base(message) { }
 }
 
 /// <summary>The result of a shard in an epoch's challenge.</summary>
-public enum ShardOutcome
+internal enum ShardOutcome
 {
     /// <summary>The shard committed to answers that were not refuted.</summary>
     Proven,
@@ -29,7 +29,7 @@ public enum ShardOutcome
 /// <param name="Outcome">The shard's result in the challenge.</param>
 /// <param name="IsPaid">Whether the shard was paid.</param>
 /// <param name="Reason">A human-readable reason.</param>
-public sealed record ShardFinding(ShardIndex Shard, ObjectId Node, ShardOutcome Outcome, bool IsPaid, string Reason);
+internal sealed record ShardFinding(ShardIndex Shard, ObjectId Node, ShardOutcome Outcome, bool IsPaid, string Reason);
 
 /// <summary>The findings of an audit.</summary>
 /// <param name="NetworkId">The network.</param>
@@ -37,4 +37,4 @@ public sealed record ShardFinding(ShardIndex Shard, ObjectId Node, ShardOutcome 
 /// <param name="Rounds">The number of rounds that were opened.</param>
 /// <param name="Applied">Whether unproven shards went unpaid. False if more than half of all shards were unproven.</param>
 /// <param name="Shards">The finding for each shard, in ascending order.</param>
-public sealed record ChallengeAuditReport(Bytes32 NetworkId, Epoch Epoch, int Rounds, bool Applied, ImmutableArray<ShardFinding> Shards);
+internal sealed record ChallengeAuditReport(Bytes32 NetworkId, Epoch Epoch, int Rounds, bool Applied, ImmutableArray<ShardFinding> Shards);

@@ -17,7 +17,7 @@ namespace Walrus.Client.Auditing;
 /// <param name="Transactions">The challenge commands that the ledger accepted, in order.</param>
 /// <param name="Events">The challenge events that the ledger emitted, in order.</param>
 /// <param name="Rounds">The rounds that were opened.</param>
-public sealed record ChallengeTranscript(
+internal sealed record ChallengeTranscript(
     Bytes32 NetworkId, Bytes32 ChallengeChainEnd, uint Epoch, ImmutableArray<TranscriptMember> Committee,
     ImmutableArray<TranscriptCommand> Transactions, ImmutableArray<TranscriptEvent> Events, ImmutableArray<TranscriptRound> Rounds)
 {
@@ -44,7 +44,7 @@ public sealed record ChallengeTranscript(
 /// <param name="Node">The node.</param>
 /// <param name="PublicKey">The node's BLS public key.</param>
 /// <param name="Shards">The node's shards.</param>
-public sealed record TranscriptMember(ObjectId Node, ReadOnlyMemory<byte> PublicKey, ImmutableArray<ShardIndex> Shards);
+internal sealed record TranscriptMember(ObjectId Node, ReadOnlyMemory<byte> PublicKey, ImmutableArray<ShardIndex> Shards);
 
 /// <summary>A challenge command. Unknown kinds from later releases are deserialized as this base type.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "command", IgnoreUnrecognizedTypeDiscriminators = true)]
@@ -52,59 +52,59 @@ public sealed record TranscriptMember(ObjectId Node, ReadOnlyMemory<byte> Public
 [JsonDerivedType(typeof(OpenedRound), "openChallenge")]
 [JsonDerivedType(typeof(CommittedAnswers), "commitAnswers")]
 [JsonDerivedType(typeof(DisputedAnswers), "disputeAnswers")]
-public record TranscriptCommand;
+internal record TranscriptCommand;
 
 /// <summary>A node revealed its nonce, which shows that it had stopped serving.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Round">The round.</param>
 /// <param name="Signature">The nonce.</param>
-public sealed record RevealedNonce(ObjectId Node, byte Round, ReadOnlyMemory<byte> Signature) : TranscriptCommand;
+internal sealed record RevealedNonce(ObjectId Node, byte Round, ReadOnlyMemory<byte> Signature) : TranscriptCommand;
 
 /// <summary>A round was opened.</summary>
 /// <param name="Round">The round.</param>
 /// <param name="Preimage">The element of the hash chain.</param>
-public sealed record OpenedRound(byte Round, Bytes32 Preimage) : TranscriptCommand;
+internal sealed record OpenedRound(byte Round, Bytes32 Preimage) : TranscriptCommand;
 
 /// <summary>A node committed to the answers of its shards.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Round">The round.</param>
 /// <param name="Commitments">One commitment for each shard that can answer.</param>
-public sealed record CommittedAnswers(ObjectId Node, byte Round, ImmutableArray<TranscriptCommitment> Commitments) : TranscriptCommand;
+internal sealed record CommittedAnswers(ObjectId Node, byte Round, ImmutableArray<TranscriptCommitment> Commitments) : TranscriptCommand;
 
 /// <summary>A node disputed the answers of some shards.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Shards">The shards whose answers are disputed.</param>
-public sealed record DisputedAnswers(ObjectId Node, ImmutableArray<ShardIndex> Shards) : TranscriptCommand;
+internal sealed record DisputedAnswers(ObjectId Node, ImmutableArray<ShardIndex> Shards) : TranscriptCommand;
 
 /// <summary>A shard's commitment to its answers.</summary>
 /// <param name="Shard">The shard.</param>
 /// <param name="Hash">The hash of the shard's answers.</param>
-public sealed record TranscriptCommitment(ShardIndex Shard, Bytes32 Hash);
+internal sealed record TranscriptCommitment(ShardIndex Shard, Bytes32 Hash);
 
 /// <summary>A challenge event. Kinds that add nothing to the commands are deserialized as this base type.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "event", IgnoreUnrecognizedTypeDiscriminators = true)]
 [JsonDerivedType(typeof(TranscriptOpening), "challengeOpened")]
 [JsonDerivedType(typeof(TranscriptSettlement), "challengeSettled")]
-public record TranscriptEvent;
+internal record TranscriptEvent;
 
 /// <summary>The parameters that the ledger derived when a round opened.</summary>
 /// <param name="Round">The round.</param>
 /// <param name="Seed">The round's seed (R in the specification).</param>
 /// <param name="Eligible">The number of eligible blobs (M).</param>
 /// <param name="Windows">The number of windows (K).</param>
-public sealed record TranscriptOpening(byte Round, Bytes32 Seed, ulong Eligible, uint Windows) : TranscriptEvent;
+internal sealed record TranscriptOpening(byte Round, Bytes32 Seed, ulong Eligible, uint Windows) : TranscriptEvent;
 
 /// <summary>The result on which the ledger based its payments.</summary>
 /// <param name="Applied">Whether unproven shards went unpaid.</param>
 /// <param name="Unproven">The shards that were not proven.</param>
-public sealed record TranscriptSettlement(bool Applied, ImmutableArray<ShardIndex> Unproven) : TranscriptEvent;
+internal sealed record TranscriptSettlement(bool Applied, ImmutableArray<ShardIndex> Unproven) : TranscriptEvent;
 
 /// <summary>The evidence that nodes exchanged in a round.</summary>
 /// <param name="Round">The round.</param>
 /// <param name="Blobs">The challenged blobs (C in the specification), in ascending order.</param>
 /// <param name="Answers">The answers of the shards that revealed them.</param>
 /// <param name="Disputes">Pairs of shards that disagreed.</param>
-public sealed record TranscriptRound(
+internal sealed record TranscriptRound(
     byte Round, ImmutableArray<TranscriptBlob> Blobs, ImmutableArray<TranscriptAnswers> Answers,
     ImmutableArray<TranscriptDispute> Disputes)
 {
@@ -116,12 +116,12 @@ public sealed record TranscriptRound(
 /// <summary>A challenged blob.</summary>
 /// <param name="Id">The blob.</param>
 /// <param name="Size">The unencoded size in bytes.</param>
-public sealed record TranscriptBlob(BlobId Id, long Size);
+internal sealed record TranscriptBlob(BlobId Id, long Size);
 
 /// <summary>A shard's answers, one for each of the shards 0 to n − 1.</summary>
 /// <param name="Shard">The shard.</param>
 /// <param name="Answers">The answers.</param>
-public sealed record TranscriptAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answers);
+internal sealed record TranscriptAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answers);
 
 /// <summary>The evidence in a dispute: the values that were compared, and the symbols that the disputed shard presented.</summary>
 /// <param name="Shard">The disputed shard.</param>
@@ -130,7 +130,7 @@ public sealed record TranscriptAnswers(ShardIndex Shard, ImmutableArray<Bytes32>
 /// <param name="OwnValues">The values from which the disputing shard computed its answer.</param>
 /// <param name="Excused">The blobs that are excluded because they are invalid or were denied.</param>
 /// <param name="Symbols">The symbols that the disputed shard presented for the values that differ.</param>
-public sealed record TranscriptDispute(
+internal sealed record TranscriptDispute(
     ShardIndex Shard, ShardIndex By, ReadOnlyMemory<byte>? Values, ReadOnlyMemory<byte> OwnValues,
     ImmutableArray<BlobId> Excused, ImmutableArray<TranscriptSymbol> Symbols);
 
@@ -138,4 +138,4 @@ public sealed record TranscriptDispute(
 /// <param name="Blob">The blob.</param>
 /// <param name="Symbol">The recovery symbol in BCS.</param>
 /// <param name="Metadata">The blob's metadata in BCS.</param>
-public sealed record TranscriptSymbol(BlobId Blob, ReadOnlyMemory<byte> Symbol, ReadOnlyMemory<byte> Metadata);
+internal sealed record TranscriptSymbol(BlobId Blob, ReadOnlyMemory<byte> Symbol, ReadOnlyMemory<byte> Metadata);

@@ -12,7 +12,7 @@ using Walrus.Ledger.Stores;
 namespace Walrus.Client.Auditing;
 
 /// <summary>Thrown when replaying a ledger contradicts its committee's signatures or violates an invariant.</summary>
-public sealed class LedgerAuditException : ProtocolException
+internal sealed class LedgerAuditException : ProtocolException
 {
     internal LedgerAuditException(string message) : base(message) { }
 }
@@ -28,7 +28,7 @@ public sealed class LedgerAuditException : ProtocolException
 /// <param name="Handovers">The number of epoch changes whose hand-over was available and valid.</param>
 /// <param name="CheckpointHeight">The height of the newest verified checkpoint, if any.</param>
 /// <param name="StateHash">The hash of the whole state.</param>
-public sealed record LedgerAuditReport(
+internal sealed record LedgerAuditReport(
     NetworkId Network, ulong Height, Bytes32 Hash, Epoch Epoch, ulong Blocks, ulong Transactions,
     ulong Turns, ulong Handovers, ulong? CheckpointHeight, Bytes32 StateHash);
 
@@ -36,7 +36,7 @@ public sealed record LedgerAuditReport(
 /// Replays a whole ledger block by block, and verifies it against the signatures of its committees. Header commitments, transaction
 /// signatures and certificates are checked for each block, and the invariants are checked at the end. It uses neither files nor HTTP.
 /// </summary>
-public sealed class LedgerAudit
+internal sealed class LedgerAudit
 {
     private readonly CheckedCertificates _certificates;
     private readonly LedgerMachine _machine;

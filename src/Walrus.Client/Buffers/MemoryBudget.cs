@@ -6,7 +6,7 @@ namespace Walrus.Client.Buffers;
 /// Limits the memory that concurrent operations use. Requests are served in order, so that small requests cannot starve a large one. This
 /// class is thread-safe.
 /// </summary>
-public sealed class MemoryBudget
+internal sealed class MemoryBudget
 {
     // Requests below this size are exempt from the WorkingBytes limit, so that they do not queue behind large blobs.
     private const long MinPacedBytes = 16 << 20;
@@ -237,7 +237,7 @@ public sealed class MemoryBudget
 }
 
 /// <summary>Bytes taken from a <see cref="MemoryBudget"/>. Disposing the lease returns them, and is idempotent.</summary>
-public sealed class MemoryLease : IDisposable
+internal sealed class MemoryLease : IDisposable
 {
     private MemoryBudget? _budget;
 

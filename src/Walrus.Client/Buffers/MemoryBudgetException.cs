@@ -1,7 +1,7 @@
 namespace Walrus.Client.Buffers;
 
 /// <summary>Thrown when an operation needs more memory than the budget allows, or times out while waiting for memory.</summary>
-public sealed class MemoryBudgetException : Exception
+internal sealed class MemoryBudgetException : Exception
 {
     /// <summary>Creates the exception. The sizes are in bytes.</summary>
     public MemoryBudgetException(long wanted, long limit, string message) : base(message)

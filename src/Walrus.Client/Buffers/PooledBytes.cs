@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Walrus.Client.Buffers;
 
 /// <summary>Bytes in a pooled buffer, with their exact length. Disposing returns the buffer, so do not use them afterwards.</summary>
-public sealed class PooledBytes : IMemoryOwner<byte>
+internal sealed class PooledBytes : IMemoryOwner<byte>
 {
     private readonly int _length;
     private byte[]? _array;

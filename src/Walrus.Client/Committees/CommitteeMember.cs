@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Committees;
 
 /// <summary>A storage node in an epoch's committee. This class is immutable.</summary>
-public sealed class CommitteeMember
+internal sealed class CommitteeMember
 {
     /// <summary>Creates a member. The URL must be absolute.</summary>
     public CommitteeMember(ObjectId nodeId, string name, Uri url, ReadOnlyMemory<byte> publicKey, IEnumerable<ShardIndex> shards)

@@ -10,7 +10,7 @@ namespace Walrus.Client.Committees;
 /// The assignment of shards to nodes in one epoch, and the order of the members in certificates. It is immutable, so each epoch has its own
 /// snapshot.
 /// </summary>
-public sealed class CommitteeSnapshot
+internal sealed class CommitteeSnapshot
 {
     private readonly ushort[] _memberOfShard;
     private readonly Dictionary<ObjectId, int> _indexOfNode = [];

@@ -1,7 +1,7 @@
 namespace Walrus.Client.Http;
 
 /// <summary>The names that identify the failing service in an error envelope.</summary>
-public static class ErrorDomains
+internal static class ErrorDomains
 {
     /// <summary>Aggregator and publisher.</summary>
     public const string Daemon = "daemon.walrus.space";

@@ -12,7 +12,7 @@ namespace Walrus.Client.Http;
 /// <param name="Reason">The code that clients switch on, such as <c>BLOB_NOT_FOUND</c>.</param>
 /// <param name="Domain">The service that raised the error, from <see cref="ErrorDomains"/>.</param>
 /// <param name="Message">A human-readable message.</param>
-public sealed record ErrorEnvelope(ErrorStatus Status, string Reason, string Domain, string Message)
+internal sealed record ErrorEnvelope(ErrorStatus Status, string Reason, string Domain, string Message)
 {
     /// <summary>The reason code for unexpected failures.</summary>
     public const string InternalReason = "INTERNAL_ERROR";

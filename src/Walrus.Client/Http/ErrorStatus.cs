@@ -1,7 +1,7 @@
 namespace Walrus.Client.Http;
 
 /// <summary>The error categories of the JSON envelope.</summary>
-public enum ErrorStatus
+internal enum ErrorStatus
 {
     /// <summary>400: the request can never succeed as it is.</summary>
     InvalidArgument,
@@ -44,7 +44,7 @@ public enum ErrorStatus
 }
 
 /// <summary>Maps each <see cref="ErrorStatus"/> to its wire name and HTTP status code.</summary>
-public static class ErrorStatusTable
+internal static class ErrorStatusTable
 {
     private static readonly (ErrorStatus Status, string Name, int Code)[] Rows =
     [

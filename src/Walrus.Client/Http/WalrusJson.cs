@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Walrus.Client.Http;
 
 /// <summary>Writes JSON in the style that all services use: compact, and without escaping Base64 characters.</summary>
-public static class WalrusJson
+internal static class WalrusJson
 {
     /// <summary>The media type of JSON bodies.</summary>
     public const string MediaType = "application/json";

@@ -9,7 +9,7 @@ namespace Walrus.Client.Ledger;
 /// <summary>Signs transactions of one account and sends them through a gateway's ledger API.</summary>
 /// <param name="ledger">The ledger API.</param>
 /// <param name="account">The account. The caller disposes it.</param>
-public sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
+internal sealed class AccountClient(LedgerClient ledger, Ed25519Account account)
 {
     private const int MaxSends = 6;
 

@@ -10,10 +10,10 @@ namespace Walrus.Client.Ledger;
 /// <param name="Epoch">The epoch at whose start the blob expired, or in which it was deleted.</param>
 /// <param name="Time">The time of the expiry or deletion.</param>
 /// <param name="IsDeleted">Whether the blob was deleted before it expired.</param>
-public sealed record BlobEnd(Epoch Epoch, DateTimeOffset Time, bool IsDeleted);
+internal sealed record BlobEnd(Epoch Epoch, DateTimeOffset Time, bool IsDeleted);
 
 /// <summary>Queries the ledger for the expiry of a stored blob, or for the history of a blob that is no longer stored.</summary>
-public static class BlobEnds
+internal static class BlobEnds
 {
     private const string Certified = "BlobCertified", Deleted = "BlobDeleted", EpochBegan = "EpochChangeStart";
     private const string Events = "/v1/ledger/events";

@@ -8,7 +8,7 @@ namespace Walrus.Client.Ledger;
 
 /// <summary>A client for the faucet of a development network, which hands out free WAL.</summary>
 /// <param name="http">An HTTP client with the gateway as its base address. The caller disposes it.</param>
-public sealed class FaucetClient(HttpClient http)
+internal sealed class FaucetClient(HttpClient http)
 {
     private readonly LedgerClient _ledger = new(http);
 

@@ -15,7 +15,7 @@ namespace Walrus.Client.Ledger;
 /// <param name="WritePrice">The one-time price in FROST per unit of encoded size.</param>
 /// <param name="HeadHeight">The height of the last block.</param>
 /// <param name="Members">The committee, in certificate order.</param>
-public sealed record LedgerInfo(
+internal sealed record LedgerInfo(
     Bytes32 NetworkId, Epoch Epoch, string EpochState, int Shards, uint MaxEpochsAhead,
     ulong StoragePrice, ulong WritePrice, ulong HeadHeight,
     ImmutableArray<LedgerMember> Members)
@@ -32,7 +32,7 @@ public sealed record LedgerInfo(
 /// <param name="Name">The node's name.</param>
 /// <param name="Url">The node's URL.</param>
 /// <param name="Shards">The node's shards.</param>
-public sealed record LedgerMember(ObjectId Node, string Name, Uri Url, ImmutableArray<ShardIndex> Shards)
+internal sealed record LedgerMember(ObjectId Node, string Name, Uri Url, ImmutableArray<ShardIndex> Shards)
 {
     /// <summary>The key that the node's TLS certificate must contain. Empty if the node has not registered one.</summary>
     public ReadOnlyMemory<byte> NetworkKey { get; init; }
@@ -44,28 +44,28 @@ public sealed record LedgerMember(ObjectId Node, string Name, Uri Url, Immutable
 /// <param name="Nonce">The nonce of the account's next transaction.</param>
 /// <param name="Objects">The ids and types of the owned objects, in ascending order.</param>
 /// <param name="After">The cursor for the next page, or null on the last page.</param>
-public sealed record LedgerAccount(Address Address, ulong Balance, ulong Nonce, ImmutableArray<OwnedObject> Objects, ObjectId? After);
+internal sealed record LedgerAccount(Address Address, ulong Balance, ulong Nonce, ImmutableArray<OwnedObject> Objects, ObjectId? After);
 
 /// <summary>An object that an account owns.</summary>
 /// <param name="Id">The object's id.</param>
 /// <param name="Type">The object's type, such as <c>blob</c> or <c>storage</c>.</param>
-public sealed record OwnedObject(ObjectId Id, string Type);
+internal sealed record OwnedObject(ObjectId Id, string Type);
 
 /// <summary>A ledger object with its type-specific fields.</summary>
 /// <param name="Id">The object's id.</param>
 /// <param name="Type">The object's type.</param>
 /// <param name="Fields">The whole object, as the API returns it.</param>
-public sealed record LedgerObjectAnswer(ObjectId Id, string Type, JsonElement Fields);
+internal sealed record LedgerObjectAnswer(ObjectId Id, string Type, JsonElement Fields);
 
 /// <summary>A ledger event.</summary>
 /// <param name="Position">The event's position in the network's event log.</param>
 /// <param name="Height">The height of the block that contains the event.</param>
 /// <param name="Kind">The kind of event, such as <c>BlobCertified</c>.</param>
 /// <param name="Fields">The event's fields, which depend on its kind.</param>
-public sealed record LedgerEventAnswer(ulong Position, ulong Height, string Kind, JsonElement Fields);
+internal sealed record LedgerEventAnswer(ulong Position, ulong Height, string Kind, JsonElement Fields);
 
 /// <summary>A page of events.</summary>
 /// <param name="Events">The events, in order.</param>
 /// <param name="Next">The position at which the next page starts.</param>
 /// <param name="End">The position that the next new event will have.</param>
-public sealed record LedgerEventPage(ImmutableArray<LedgerEventAnswer> Events, ulong Next, ulong End);
+internal sealed record LedgerEventPage(ImmutableArray<LedgerEventAnswer> Events, ulong Next, ulong End);

@@ -4,7 +4,7 @@ using Walrus.Client.Http;
 namespace Walrus.Client.Ledger;
 
 /// <summary>Thrown when the ledger API rejects a request, cannot be reached, or sends an invalid response.</summary>
-public sealed class LedgerApiException : Exception
+internal sealed class LedgerApiException : Exception
 {
     /// <summary>
     /// The <see cref="Reason"/> if the server is not a gateway. The <see cref="Code"/> is then 421, regardless of the actual status.

@@ -12,7 +12,7 @@ namespace Walrus.Client.Ledger;
 /// <param name="Deletable">Whether the owner may delete the blob before it expires.</param>
 /// <param name="Storage">The space that the blob occupies.</param>
 /// <param name="Attributes">The attributes, in the order in which they were set.</param>
-public sealed record LedgerBlob(
+internal sealed record LedgerBlob(
     ObjectId Id, BlobId BlobId, ulong Size, Epoch RegisteredEpoch, Epoch? CertifiedEpoch, bool Deletable, LedgerStorage Storage,
     ImmutableArray<KeyValuePair<string, string>> Attributes)
 {
@@ -24,4 +24,4 @@ public sealed record LedgerBlob(
 /// <param name="Start">The first epoch.</param>
 /// <param name="End">The end epoch, exclusive.</param>
 /// <param name="Size">The encoded size in bytes.</param>
-public sealed record LedgerStorage(ObjectId Id, Epoch Start, Epoch End, ulong Size);
+internal sealed record LedgerStorage(ObjectId Id, Epoch Start, Epoch End, ulong Size);

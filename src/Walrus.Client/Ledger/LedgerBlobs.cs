@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Ledger;
 
 /// <summary>Reads blob objects from the ledger API.</summary>
-public static class LedgerBlobs
+internal static class LedgerBlobs
 {
     /// <summary>Gets a blob object, unwrapping a shared blob. Returns null if the object has another type.</summary>
     /// <exception cref="LedgerApiException">There is no such object, or the ledger API cannot be reached.</exception>

@@ -21,7 +21,7 @@ namespace Walrus.Client.Ledger;
 /// use <see cref="LightClient.LightClient"/> for that.
 /// </summary>
 /// <param name="http">An HTTP client with the gateway as its base address. The caller disposes it.</param>
-public sealed class LedgerClient(HttpClient http)
+internal sealed class LedgerClient(HttpClient http)
 {
     private const string InfoPath = "/v1/ledger/info";
     private const int MaxJsonBytes = 64 << 20;

@@ -9,7 +9,7 @@ namespace Walrus.Client.Ledger;
 /// <summary>Streams ledger events. If the connection is lost, it reconnects and resumes after the last event received.</summary>
 /// <param name="ledger">The ledger API.</param>
 /// <param name="time">The clock for the delay between connections.</param>
-public sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
+internal sealed class LedgerEventFeed(LedgerClient ledger, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 

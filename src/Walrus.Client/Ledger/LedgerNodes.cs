@@ -10,10 +10,10 @@ namespace Walrus.Client.Ledger;
 /// <param name="Id">The node's id.</param>
 /// <param name="Profile">The node's name and address.</param>
 /// <param name="Votes">The node's current votes.</param>
-public sealed record LedgerNode(ObjectId Id, NodeProfile Profile, NodeVotes Votes);
+internal sealed record LedgerNode(ObjectId Id, NodeProfile Profile, NodeVotes Votes);
 
 /// <summary>Reads storage nodes from the ledger API.</summary>
-public static class LedgerNodes
+internal static class LedgerNodes
 {
     private const string NodeType = "storageNode";
 

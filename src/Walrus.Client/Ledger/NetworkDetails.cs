@@ -10,7 +10,7 @@ namespace Walrus.Client.Ledger;
 /// <param name="EpochDuration">How long an epoch lasts.</param>
 /// <param name="Members">The committee, in certificate order.</param>
 /// <param name="NextMembers">The committee of the next epoch, once it is chosen.</param>
-public sealed record NetworkDetails(
+internal sealed record NetworkDetails(
     LedgerInfo Info, DateTimeOffset Time, DateTimeOffset? EpochStart, TimeSpan EpochDuration,
     ImmutableArray<MemberDetails> Members, ImmutableArray<MemberDetails>? NextMembers)
 {
@@ -22,4 +22,4 @@ public sealed record NetworkDetails(
 /// <param name="Member">The basic member information.</param>
 /// <param name="PublicKey">The BLS public key.</param>
 /// <param name="Stake">The node's stake, in FROST.</param>
-public sealed record MemberDetails(LedgerMember Member, ReadOnlyMemory<byte> PublicKey, ulong Stake);
+internal sealed record MemberDetails(LedgerMember Member, ReadOnlyMemory<byte> PublicKey, ulong Stake);

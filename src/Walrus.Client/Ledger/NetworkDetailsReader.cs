@@ -3,7 +3,7 @@ using Walrus.Client.Json;
 namespace Walrus.Client.Ledger;
 
 /// <summary>Reads <see cref="NetworkDetails"/> from the ledger API.</summary>
-public static class NetworkDetailsReader
+internal static class NetworkDetailsReader
 {
     /// <summary>Reads the network's current state in detail.</summary>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or rejected the request.</exception>

@@ -8,7 +8,7 @@ namespace Walrus.Client.Ledger;
 /// <summary>Lists the objects that an account owns on the ledger, with all their fields.</summary>
 /// <param name="ledger">The ledger API.</param>
 /// <param name="owner">The account.</param>
-public sealed class OwnedObjects(LedgerClient ledger, Address owner)
+internal sealed class OwnedObjects(LedgerClient ledger, Address owner)
 {
     private const int PageSize = 1000;
     private const int AtOnce = 16;

@@ -1,7 +1,7 @@
 namespace Walrus.Client.Ledger;
 
 /// <summary>Thrown when the ledger accepted a transaction but aborted it. Only the transaction fee, if any, was spent.</summary>
-public sealed class TransactionAbortedException(string reason) : Exception($"The ledger refused the transaction: {reason}.")
+internal sealed class TransactionAbortedException(string reason) : Exception($"The ledger refused the transaction: {reason}.")
 {
     /// <summary>The abort reason as named in the specification, such as <c>EInsufficientBalance</c>.</summary>
     public string Reason { get; } = reason;

@@ -11,7 +11,7 @@ namespace Walrus.Client.LightClient;
 /// Verifies the ledger status of blobs using only the genesis, checkpoints and proofs, without trusting their source. It remembers the
 /// latest trusted committee, so each hand-over is verified once. This class is thread-safe.
 /// </summary>
-public sealed class LightClient
+internal sealed class LightClient
 {
     private readonly NetworkId _network;
     private readonly ICertificateVerifier _certificates;

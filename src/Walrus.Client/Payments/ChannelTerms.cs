@@ -10,6 +10,6 @@ namespace Walrus.Client.Payments;
 /// <param name="DeliveredBytes">The unencoded bytes that have been delivered.</param>
 /// <param name="RequiredBytes">The cumulative byte count that the next voucher needs in order to cover the request.</param>
 /// <param name="WithdrawableFrom">The first epoch in which the balance can be withdrawn, or null while the channel is open.</param>
-public sealed record ChannelTerms(
+internal sealed record ChannelTerms(
     ObjectId Channel, ulong Balance, ulong SettledBytes, ulong CoveredBytes,
     ulong DeliveredBytes, ulong RequiredBytes, Epoch? WithdrawableFrom);

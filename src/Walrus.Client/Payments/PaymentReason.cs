@@ -3,7 +3,7 @@ namespace Walrus.Client.Payments;
 /// <summary>
 /// The gateway's own reason codes for 402 responses. Other codes come from the ledger, such as <c>EVoucherReplayed</c>.
 /// </summary>
-public static class PaymentReason
+internal static class PaymentReason
 {
     /// <summary>The request has no voucher.</summary>
     public const string VoucherRequired = "EVoucherRequired";

@@ -12,7 +12,7 @@ namespace Walrus.Client.Payments;
 /// <param name="LeastExpiry">The epoch in which a voucher must still be valid.</param>
 /// <param name="ReadBytes">The number of unencoded bytes requested.</param>
 /// <param name="Channel">The reader's channel, or null if the reader has none or did not identify itself.</param>
-public sealed record PaymentTerms(Address Gateway, ulong PricePerMib, Epoch LeastExpiry, ulong ReadBytes, ChannelTerms? Channel)
+internal sealed record PaymentTerms(Address Gateway, ulong PricePerMib, Epoch LeastExpiry, ulong ReadBytes, ChannelTerms? Channel)
 {
     /// <summary>Converts the terms to error envelope metadata.</summary>
     public ImmutableSortedDictionary<string, string> ToMetadata()

@@ -9,7 +9,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Client.Payments;
 
 /// <summary>Opens, queries and closes a reader's payment channel to one gateway.</summary>
-public sealed class ReadChannelClient
+internal sealed class ReadChannelClient
 {
     private readonly LedgerClient _ledger;
     private readonly AccountClient _account;

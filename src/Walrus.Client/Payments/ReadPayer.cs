@@ -15,7 +15,7 @@ namespace Walrus.Client.Payments;
 /// Reads blobs from a gateway and pays for them in small steps. It opens or tops up the channel, and signs a voucher for each step, up to
 /// the configured limit. If reads are free, it pays nothing. It supports one read at a time.
 /// </summary>
-public sealed class ReadPayer
+internal sealed class ReadPayer
 {
     private const int Attempts = 4;
 

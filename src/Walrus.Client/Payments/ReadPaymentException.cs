@@ -4,15 +4,15 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Payments;
 
 /// <summary>Thrown when a read cannot be paid for, or the gateway does not deliver the content.</summary>
-public class ReadPaymentException(string message, Exception? inner = null) : Exception(message, inner);
+internal class ReadPaymentException(string message, Exception? inner = null) : Exception(message, inner);
 
 /// <summary>The gateway cannot be reached.</summary>
-public sealed class GatewayUnreachableException(Uri? gateway, Exception inner)
+internal sealed class GatewayUnreachableException(Uri? gateway, Exception inner)
     : ReadPaymentException($"The gateway at {gateway} cannot be reached: {ConnectionFailure.Describe(inner)}", inner);
 
 /// <summary>Thrown when the gateway refuses to serve a blob for a reason other than payment.</summary>
 /// <param name="reason">The gateway's reason, or its HTTP status when it gives none.</param>
-public sealed class BlobRefusedException(BlobId blob, string reason)
+internal sealed class BlobRefusedException(BlobId blob, string reason)
     : ReadPaymentException($"The gateway refused to read blob {blob}: {reason}")
 {
     /// <summary>The gateway's reason code, if any, such as <c>BLOB_NOT_FOUND</c>.</summary>
@@ -22,7 +22,7 @@ public sealed class BlobRefusedException(BlobId blob, string reason)
 /// <summary>The gateway refused a voucher.</summary>
 /// <param name="reason">A ledger reason code, or a <see cref="PaymentReason"/>.</param>
 /// <param name="message">The gateway's error message.</param>
-public sealed class VoucherRefusedException(string reason, string message) : ReadPaymentException($"{message} ({reason})")
+internal sealed class VoucherRefusedException(string reason, string message) : ReadPaymentException($"{message} ({reason})")
 {
     /// <summary>A ledger reason code, or a <see cref="PaymentReason"/>.</summary>
     public string Reason { get; } = reason;
@@ -31,7 +31,7 @@ public sealed class VoucherRefusedException(string reason, string message) : Rea
 /// <summary>Thrown when a read costs more than the payer's limit. No voucher beyond the limit was signed.</summary>
 /// <param name="needed">The estimated cost of the read, in FROST.</param>
 /// <param name="limit">The spending limit, in FROST.</param>
-public sealed class ReadTooDearException(BlobId blob, ulong needed, ulong limit)
+internal sealed class ReadTooDearException(BlobId blob, ulong needed, ulong limit)
     : ReadPaymentException($"Reading {blob} costs up to {needed} FROST, and {limit} may be spent.")
 {
     /// <summary>The estimated cost of the read, in FROST.</summary>

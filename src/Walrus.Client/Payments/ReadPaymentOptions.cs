@@ -3,7 +3,7 @@ using Walrus.Core.Encoding;
 namespace Walrus.Client.Payments;
 
 /// <summary>Options for paid reads.</summary>
-public sealed record ReadPaymentOptions
+internal sealed record ReadPaymentOptions
 {
     /// <summary>The maximum total that one payer may spend, in FROST.</summary>
     public required ulong Limit { get; init; }

@@ -6,7 +6,7 @@ using Walrus.Ledger.Reads;
 namespace Walrus.Client.Payments;
 
 /// <summary>The header in which a reader sends its voucher to a gateway: base64 of the BCS form of a <see cref="SignedVoucher"/>.</summary>
-public static class VoucherHeader
+internal static class VoucherHeader
 {
     /// <summary>The name of the header.</summary>
     public const string Name = "X-Walrus-Voucher";

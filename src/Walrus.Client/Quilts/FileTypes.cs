@@ -5,7 +5,7 @@ namespace Walrus.Client.Quilts;
 /// <summary>
 /// Maps file names to media types. Gateways disable content sniffing, so browsers would not load styles or scripts without a type.
 /// </summary>
-public static class FileTypes
+internal static class FileTypes
 {
     /// <summary>The quilt file tag whose value gateways return as the <c>Content-Type</c>.</summary>
     public const string Tag = "content-type";

@@ -9,7 +9,7 @@ namespace Walrus.Client.Quilts;
 /// An open read of one file in a quilt. Its bytes can be copied once, and are verified and written in order. If the copy fails midway, it
 /// throws and leaves partial output. The caller disposes the read.
 /// </summary>
-public sealed class QuiltFileRead : IDisposable
+internal sealed class QuiltFileRead : IDisposable
 {
     private readonly ColumnFetcher _fetcher;
     private readonly QuiltColumns _columns;

@@ -20,7 +20,7 @@ namespace Walrus.Client.Quilts;
 /// <param name="work">Runs sliver verification.</param>
 /// <param name="options">The read limits.</param>
 /// <param name="observer">An observer that is notified when a node fails.</param>
-public sealed class QuiltFiles(
+internal sealed class QuiltFiles(
     StorageNodeClients clients, SliverRecoverer recoverer, MemoryBudget memory, BoundedWork work, TimeProvider time,
     BlobReaderOptions? options = null, INodeObserver? observer = null)
 {

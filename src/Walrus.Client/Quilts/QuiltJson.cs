@@ -6,7 +6,7 @@ using Walrus.Core.Quilts;
 namespace Walrus.Client.Quilts;
 
 /// <summary>Writes the files of a quilt as JSON, in the quilt's order. Gateways and the CLI share this format.</summary>
-public static class QuiltJson
+internal static class QuiltJson
 {
     /// <summary>Writes an array of names, patch ids and tags.</summary>
     public static void WriteListing(Utf8JsonWriter json, BlobId quilt, QuiltIndex index)

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Walrus.Client.Buffers;
+using Walrus.Client.Reading.Compact;
 using Walrus.Client.Work;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
@@ -13,7 +14,7 @@ namespace Walrus.Client.Reading;
 /// An open read of a blob. Its bytes can be copied once, and are verified and written in order. If the copy fails midway, it throws and
 /// leaves partial output. The caller disposes the read.
 /// </summary>
-public sealed class BlobRead : IAsyncDisposable
+internal sealed class BlobRead : IAsyncDisposable
 {
     private const int PieceBytes = 1 << 20;
     private const int JoinedBytes = 64 << 10;

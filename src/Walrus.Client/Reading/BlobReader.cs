@@ -1,5 +1,6 @@
 using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
+using Walrus.Client.Reading.Compact;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Buffers;
@@ -13,7 +14,7 @@ namespace Walrus.Client.Reading;
 /// Reads blobs from the storage nodes without trusting them: metadata is verified against the blob id, and slivers against the metadata.
 /// Use one instance per process; it is thread-safe.
 /// </summary>
-public sealed class BlobReader
+internal sealed class BlobReader
 {
     private readonly StorageNodeClients _clients;
     private readonly SharedRebuilds _rebuilds;

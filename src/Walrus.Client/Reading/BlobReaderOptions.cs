@@ -3,7 +3,7 @@ using Walrus.Core.Buffers;
 namespace Walrus.Client.Reading;
 
 /// <summary>Limits for reads from the storage nodes.</summary>
-public sealed record BlobReaderOptions
+internal sealed record BlobReaderOptions
 {
     /// <summary>
     /// The timeout of the availability probe before a read. The timeout restarts whenever any node responds to a request.

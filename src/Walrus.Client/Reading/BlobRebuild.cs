@@ -1,3 +1,4 @@
+using Walrus.Client.Reading.Compact;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Encoding;

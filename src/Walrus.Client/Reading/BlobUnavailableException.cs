@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Reading;
 
 /// <summary>Thrown when too few nodes return the data that a read needs.</summary>
-public sealed class BlobUnavailableException : Exception
+internal sealed class BlobUnavailableException : Exception
 {
     /// <summary>Creates the exception with the error of each failed request.</summary>
     public BlobUnavailableException(BlobId blob, string what, IEnumerable<StorageNodeException> failures)

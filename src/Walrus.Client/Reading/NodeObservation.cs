@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Reading;
 
 /// <summary>The kinds of node failure that a reader can observe.</summary>
-public enum NodeObservationKind
+internal enum NodeObservationKind
 {
     /// <summary>The node could not be reached, or had an internal error.</summary>
     Unreachable,
@@ -24,11 +24,11 @@ public enum NodeObservationKind
 /// <param name="Pair">The pair of the requested sliver, or null for a metadata request.</param>
 /// <param name="Axis">The axis of the requested sliver, or null for a metadata request.</param>
 /// <param name="Cause">The exception.</param>
-public sealed record NodeObservation(
+internal sealed record NodeObservation(
     CommitteeMember Node, NodeObservationKind Kind, BlobId Blob, SliverPairIndex? Pair, Axis? Axis, StorageNodeException Cause);
 
 /// <summary>Observes node failures during reads, so that repairs can be queued. It must be thread-safe and return quickly.</summary>
-public interface INodeObserver
+internal interface INodeObserver
 {
     /// <summary>Called when a request to a node fails.</summary>
     void Observe(NodeObservation observation);

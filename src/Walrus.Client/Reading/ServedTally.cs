@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.Reading;
 
 /// <summary>Counts the bytes of valid slivers that each node served for one read. This class is thread-safe.</summary>
-public sealed class ServedTally
+internal sealed class ServedTally
 {
     private readonly ConcurrentDictionary<ObjectId, long> _bytes = new();
 

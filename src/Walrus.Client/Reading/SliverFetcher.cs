@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Committees;
+using Walrus.Client.Reading.Compact;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core;

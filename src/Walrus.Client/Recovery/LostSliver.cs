@@ -11,7 +11,7 @@ namespace Walrus.Client.Recovery;
 /// <param name="Axis">The axis of the sliver.</param>
 /// <param name="Index">The index of the sliver.</param>
 /// <param name="Own">The symbols that the node already has. They must be valid, with proofs along the other axis.</param>
-public sealed record LostSliver(VerifiedBlobMetadata Metadata, Axis Axis, SliverIndex Index, IReadOnlyList<GeneralRecoverySymbol> Own)
+internal sealed record LostSliver(VerifiedBlobMetadata Metadata, Axis Axis, SliverIndex Index, IReadOnlyList<GeneralRecoverySymbol> Own)
 {
     /// <summary>The number of symbols needed to recover the sliver.</summary>
     public int Needed => Metadata.Parameters.SymbolsPerSliver(Axis);

@@ -5,7 +5,7 @@ using Walrus.Core.Metadata;
 namespace Walrus.Client.Recovery;
 
 /// <summary>Computes the theoretical number of bytes to download from other nodes to recover slivers.</summary>
-public static class RecoveryCost
+internal static class RecoveryCost
 {
     private const int NodeBytes = Bytes32.Length + 1;
 

@@ -9,7 +9,7 @@ namespace Walrus.Client.Recovery;
 /// Counts the actual and ideal bytes read from other nodes to recover lost slivers and to transfer the slivers of moved shards. The counts
 /// are also published on the <c>Walrus</c> meter. This class is thread-safe.
 /// </summary>
-public sealed class RecoveryTally
+internal sealed class RecoveryTally
 {
     private readonly Counter<long> _readCounter;
     private readonly Counter<long> _sliverCounter;

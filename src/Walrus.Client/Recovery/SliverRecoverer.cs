@@ -12,7 +12,7 @@ namespace Walrus.Client.Recovery;
 /// Recovers lost slivers individually from other nodes' symbols, verifying every symbol. Each recovery reads about one sliver's worth of
 /// data instead of the whole blob. Use one instance per process; it is thread-safe.
 /// </summary>
-public sealed class SliverRecoverer
+internal sealed class SliverRecoverer
 {
     // This keeps the request line well below the servers' length limit.
     private const int SymbolsPerRequest = 256;

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>The status of a blob in a node's view of the ledger.</summary>
-public closed record BlobStatus
+internal closed record BlobStatus
 {
     private BlobStatus() { }
 
@@ -32,9 +32,9 @@ public closed record BlobStatus
 /// <summary>The counts of a blob's deletable objects.</summary>
 /// <param name="Total">The total number of objects.</param>
 /// <param name="Certified">The number of certified objects.</param>
-public readonly record struct DeletableCounts(uint Total, uint Certified);
+internal readonly record struct DeletableCounts(uint Total, uint Certified);
 
 /// <summary>Identifies an event on the ledger.</summary>
 /// <param name="TxDigest">The digest of the transaction, in Base58.</param>
 /// <param name="EventSeq">The index of the event in its transaction.</param>
-public readonly record struct EventId(string TxDigest, ulong EventSeq);
+internal readonly record struct EventId(string TxDigest, ulong EventSeq);

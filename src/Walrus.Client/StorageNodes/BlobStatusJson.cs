@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>Serializes <see cref="BlobStatus"/> as JSON. Names are camelCase, except for the two counters.</summary>
-public static class BlobStatusJson
+internal static class BlobStatusJson
 {
     /// <summary>Writes the value without the success wrapper.</summary>
     public static void Write(Utf8JsonWriter writer, BlobStatus status)

@@ -9,7 +9,7 @@ namespace Walrus.Client.StorageNodes;
 /// least one of these nodes is honest.
 /// </summary>
 /// <param name="parameters">The network's encoding parameters.</param>
-public sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameters parameters)
+internal sealed class BlobStatusSurvey(StorageNodeClients nodes, RedStuffParameters parameters)
 {
     /// <summary>Gets the blob's status, or null if too few nodes agree.</summary>
     public async Task<BlobStatus?> AskAsync(IEnumerable<LedgerMember> committee, BlobId blob, CancellationToken cancellation = default)

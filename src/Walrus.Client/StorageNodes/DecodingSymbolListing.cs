@@ -5,7 +5,7 @@ using Walrus.Core.Recovery;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>Serializes the decoding symbols of several slivers as a BCS map, ordered by sliver index.</summary>
-public static class DecodingSymbolListing
+internal static class DecodingSymbolListing
 {
     /// <summary>Serializes a listing.</summary>
     public static byte[] ToBytes(IReadOnlyDictionary<SliverIndex, IReadOnlyList<TaggedDecodingSymbol>> symbols)

@@ -3,7 +3,7 @@ namespace Walrus.Client.StorageNodes;
 /// <summary>
 /// Connects clients to storage nodes, over sockets or to the same HTTP endpoints in memory. Network faults are injected here.
 /// </summary>
-public interface IStorageNodeConnector
+internal interface IStorageNodeConnector
 {
     /// <summary>Gets the handler for the node at this base URL. The connector owns the handler, so callers must not dispose it.</summary>
     HttpMessageHandler HandlerFor(Uri nodeUrl);

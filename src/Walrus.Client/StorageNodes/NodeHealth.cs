@@ -12,7 +12,7 @@ namespace Walrus.Client.StorageNodes;
 /// <param name="ShardSummary">The number of shards in each status.</param>
 /// <param name="ShardDetail">The status of each shard, if it was requested.</param>
 /// <param name="LatestCheckpointSequenceNumber">The latest ledger checkpoint that the node has seen.</param>
-public sealed record NodeHealth(
+internal sealed record NodeHealth(
     TimeSpan Uptime,
     Epoch Epoch,
     ReadOnlyMemory<byte> PublicKey,
@@ -41,7 +41,7 @@ public sealed record NodeHealth(
 /// <param name="Persisted">The number of events whose effects are durable.</param>
 /// <param name="Pending">The number of events that were received but are not fully processed.</param>
 /// <param name="HighestFinishedEventIndex">The index of the last processed event, or null if there is none.</param>
-public sealed record EventProgress(ulong Persisted, ulong Pending, ulong? HighestFinishedEventIndex);
+internal sealed record EventProgress(ulong Persisted, ulong Pending, ulong? HighestFinishedEventIndex);
 
 /// <summary>The number of a node's shards in each status.</summary>
 /// <param name="Owned">The shards that the committee assigns to the node.</param>
@@ -50,20 +50,20 @@ public sealed record EventProgress(ulong Persisted, ulong Pending, ulong? Highes
 /// <param name="InTransfer">Owned shards that are being fetched from their previous owners.</param>
 /// <param name="InRecovery">Owned shards that are being rebuilt from other shards.</param>
 /// <param name="ReadOnly">Shards that the node still serves although other nodes now own them.</param>
-public sealed record ShardStatusSummary(int Owned, int Unknown, int Ready, int InTransfer, int InRecovery, int ReadOnly);
+internal sealed record ShardStatusSummary(int Owned, int Unknown, int Ready, int InTransfer, int InRecovery, int ReadOnly);
 
 /// <summary>The status of each of a node's shards.</summary>
 /// <param name="Owned">The shards that the committee assigns to the node.</param>
 /// <param name="Other">The shards that the node still stores but no longer owns.</param>
-public sealed record ShardStatusDetail(ImmutableArray<ShardHealth> Owned, ImmutableArray<ShardHealth> Other);
+internal sealed record ShardStatusDetail(ImmutableArray<ShardHealth> Owned, ImmutableArray<ShardHealth> Other);
 
 /// <summary>One shard and its status.</summary>
 /// <param name="Shard">The index of the shard.</param>
 /// <param name="Status">The status of the shard on this node.</param>
-public readonly record struct ShardHealth(ShardIndex Shard, ShardHealthStatus Status);
+internal readonly record struct ShardHealth(ShardIndex Shard, ShardHealthStatus Status);
 
 /// <summary>The status of a shard on a node. It is serialized to JSON in camelCase.</summary>
-public enum ShardHealthStatus
+internal enum ShardHealthStatus
 {
     /// <summary>The status is unknown.</summary>
     Unknown,

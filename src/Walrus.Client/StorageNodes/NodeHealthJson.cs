@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>Serializes <see cref="NodeHealth"/> as JSON.</summary>
-public static class NodeHealthJson
+internal static class NodeHealthJson
 {
     private static readonly string[] StatusNames = ["unknown", "ready", "inTransfer", "inRecovery", "readOnly"];
 

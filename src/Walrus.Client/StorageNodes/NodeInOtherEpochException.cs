@@ -6,7 +6,7 @@ namespace Walrus.Client.StorageNodes;
 /// Thrown when a node responds for a different epoch than the requested epoch.
 /// Correct nodes do so around an epoch change, because each follows the ledger at its own pace.
 /// </summary>
-public sealed class NodeInOtherEpochException : StorageNodeException
+internal sealed class NodeInOtherEpochException : StorageNodeException
 {
     /// <summary>Creates the exception with the epoch that the node signed for and the expected epoch.</summary>
     public NodeInOtherEpochException(Uri node, Epoch spoken, Epoch asked) : base(node, $"It signs for epoch {spoken}, not for {asked}.") =>

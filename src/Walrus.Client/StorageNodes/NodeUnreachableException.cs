@@ -1,7 +1,7 @@
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>The kinds of transport failure.</summary>
-public enum UnreachableKind
+internal enum UnreachableKind
 {
     /// <summary>No connection could be made.</summary>
     Refused,
@@ -14,7 +14,7 @@ public enum UnreachableKind
 }
 
 /// <summary>Thrown when a node cannot be reached or disconnects during a response. The request may still have been processed.</summary>
-public sealed class NodeUnreachableException : StorageNodeException
+internal sealed class NodeUnreachableException : StorageNodeException
 {
     /// <summary>Creates the exception for a transport failure.</summary>
     public NodeUnreachableException(Uri node, UnreachableKind kind, string message, Exception? inner = null)

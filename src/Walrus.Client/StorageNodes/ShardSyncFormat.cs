@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>The format and limits of a shard sync response: a version, a count, and that many blob ids with their slivers.</summary>
-public static class ShardSyncFormat
+internal static class ShardSyncFormat
 {
     /// <summary>The maximum number of slivers in one request or response.</summary>
     public const int MaxSlivers = 1000;

@@ -8,7 +8,7 @@ namespace Walrus.Client.StorageNodes;
 /// <summary>
 /// Connects to storage nodes over TCP, or directly if they listen in this process. Use one instance per process to share connections.
 /// </summary>
-public sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
+internal sealed class SocketNodeConnector : IStorageNodeConnector, IDisposable
 {
     private readonly int _connectionsPerNode;
     private readonly TimeSpan _connectTimeout;

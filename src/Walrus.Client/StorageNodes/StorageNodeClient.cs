@@ -20,7 +20,7 @@ namespace Walrus.Client.StorageNodes;
 /// A client for one storage node's HTTP API. Response bodies are limited in size, but are not verified. Every call has a timeout, and
 /// throws a <see cref="StorageNodeException"/> if it fails. This class is thread-safe.
 /// </summary>
-public sealed class StorageNodeClient
+internal sealed class StorageNodeClient
 {
     private readonly NodeChannel _channel;
     private readonly RedStuffParameters _parameters;

@@ -4,7 +4,7 @@ namespace Walrus.Client.StorageNodes;
 /// Timeouts for requests to a storage node, measured until the last byte of the response. A read of metadata, slivers or symbols may take
 /// up to six times as long while the node keeps sending data for any such read.
 /// </summary>
-public sealed record StorageNodeClientOptions
+internal sealed record StorageNodeClientOptions
 {
     /// <summary>The timeout for statuses, confirmations and metadata.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);

@@ -8,7 +8,7 @@ namespace Walrus.Client.StorageNodes;
 /// <summary>
 /// Creates and caches a client for each storage node that the process uses. This class is thread-safe.
 /// </summary>
-public sealed class StorageNodeClients
+internal sealed class StorageNodeClients
 {
     private readonly IStorageNodeConnector _connector;
     private readonly RedStuffParameters _parameters;

@@ -1,7 +1,7 @@
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>The base class for failures of a request to one storage node.</summary>
-public abstract class StorageNodeException : Exception
+internal abstract class StorageNodeException : Exception
 {
     private protected StorageNodeException(Uri node, string message, Exception? inner = null)
         : base($"{node}: {message}", inner) => Node = node;

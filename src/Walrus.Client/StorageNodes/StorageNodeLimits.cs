@@ -5,7 +5,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>The body size limits of the storage node API, in bytes. They apply to both servers and clients.</summary>
-public static class StorageNodeLimits
+internal static class StorageNodeLimits
 {
     /// <summary>The limit for routes that do not carry slivers.</summary>
     public const int OtherBody = 2 * 1024 * 1024;

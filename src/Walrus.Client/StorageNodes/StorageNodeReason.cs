@@ -4,7 +4,7 @@ using Walrus.Client.Http;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>The reason why a storage node rejected a request.</summary>
-public enum StorageNodeReason
+internal enum StorageNodeReason
 {
     /// <summary>The node gave no reason, or an unrecognized one.</summary>
     Other,
@@ -92,7 +92,7 @@ public enum StorageNodeReason
 }
 
 /// <summary>Wire names and error classes of <see cref="StorageNodeReason"/>.</summary>
-public static class StorageNodeReasons
+internal static class StorageNodeReasons
 {
     private static readonly Dictionary<StorageNodeReason, (string Name, ErrorStatus Status)> Rows = new()
     {

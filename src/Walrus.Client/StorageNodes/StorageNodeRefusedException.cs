@@ -3,7 +3,7 @@ using Walrus.Client.Http;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>Thrown when a node returns an error response, either with a protocol reason or as a bare HTTP error.</summary>
-public sealed class StorageNodeRefusedException : StorageNodeException
+internal sealed class StorageNodeRefusedException : StorageNodeException
 {
     /// <summary>Creates the exception for a response with an error status.</summary>
     /// <param name="node">The base URL of the node.</param>

@@ -1,7 +1,7 @@
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>Whether a node has a blob's metadata or a sliver. JSON uses lower-case names.</summary>
-public enum StoredStatus
+internal enum StoredStatus
 {
     /// <summary>The node does not have the data.</summary>
     Nonexistent,
@@ -14,7 +14,7 @@ public enum StoredStatus
 }
 
 /// <summary>The result of storing metadata or a sliver.</summary>
-public enum StoreOutcome
+internal enum StoreOutcome
 {
     /// <summary>201: the data is now stored durably.</summary>
     Stored,

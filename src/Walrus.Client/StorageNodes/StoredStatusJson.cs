@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Walrus.Client.StorageNodes;
 
 /// <summary>Serializes <see cref="StoredStatus"/> as JSON, in lower case as the native client expects.</summary>
-public static class StoredStatusJson
+internal static class StoredStatusJson
 {
     /// <summary>Returns the JSON name of a status.</summary>
     public static string WireName(this StoredStatus status) => status switch

@@ -5,7 +5,7 @@ namespace Walrus.Client.StorageNodes;
 
 /// <summary>Selects the recovery symbols to request.</summary>
 /// <param name="ProofAxis">The axis of the slivers that the proofs must come from, or null for either axis.</param>
-public closed record SymbolFilter(Axis? ProofAxis)
+internal closed record SymbolFilter(Axis? ProofAxis)
 {
     /// <summary>Selects individual cells of the matrix.</summary>
     /// <param name="Symbols">The cells.</param>
@@ -31,7 +31,7 @@ public closed record SymbolFilter(Axis? ProofAxis)
 }
 
 /// <summary>The names of the axes in paths and queries.</summary>
-public static class AxisNames
+internal static class AxisNames
 {
     /// <summary>Returns <c>primary</c> or <c>secondary</c>.</summary>
     public static string WireName(this Axis axis) => axis == Axis.Primary ? "primary" : "secondary";

@@ -7,7 +7,7 @@ namespace Walrus.Client.StorageNodes;
 /// <param name="Blob">The blob to which the sender claims the sliver belongs.</param>
 /// <param name="Axis">Whether the sliver is primary or secondary.</param>
 /// <param name="Body">The BCS-encoded SliverData, as it is stored.</param>
-public sealed record SyncedSliver(BlobId Blob, Axis Axis, PooledBytes Body) : IDisposable
+internal sealed record SyncedSliver(BlobId Blob, Axis Axis, PooledBytes Body) : IDisposable
 {
     /// <inheritdoc/>
     public void Dispose() => Body.Dispose();

@@ -14,7 +14,7 @@ namespace Walrus.Client.Storing;
 
 /// <summary>Stores blobs through a gateway, which pays for them.</summary>
 /// <param name="http">An HTTP client with the gateway as its base address. It must not time out uploads. The caller disposes it.</param>
-public sealed class PublisherClient(HttpClient http)
+internal sealed class PublisherClient(HttpClient http)
 {
     /// <summary>
     /// The authentication token, if the gateway requires one. A token is valid for one upload, and is sent only with store requests.

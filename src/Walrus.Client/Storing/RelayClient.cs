@@ -12,7 +12,7 @@ namespace Walrus.Client.Storing;
 
 /// <summary>Asks an upload relay to encode blobs and send them to the storage nodes. Their owner registers and certifies them.</summary>
 /// <param name="http">An HTTP client with the relay as its base address. It must not time out uploads. The caller disposes it.</param>
-public sealed class RelayClient(HttpClient http)
+internal sealed class RelayClient(HttpClient http)
 {
     /// <summary>Whether the relay works without a tip.</summary>
     /// <exception cref="StoreRefusedException">The relay did not return its tip configuration.</exception>

@@ -5,7 +5,7 @@ namespace Walrus.Client.Storing;
 
 /// <summary>Options for storing a blob through a gateway.</summary>
 /// <param name="Epochs">The lifetime in epochs, including the current epoch.</param>
-public sealed record StoreOrder(uint Epochs)
+internal sealed record StoreOrder(uint Epochs)
 {
     /// <summary>The minimum lifetime of a blob when the caller specifies none.</summary>
     public static readonly TimeSpan UsualLifetime = TimeSpan.FromDays(7);

@@ -8,7 +8,7 @@ namespace Walrus.Client.Storing;
 /// <param name="reason">The code to switch on, such as <c>INSUFFICIENT_CONFIRMATIONS</c>, if the response has one.</param>
 /// <param name="status">The error category, if the response has one.</param>
 /// <param name="message">The gateway's error message.</param>
-public sealed class StoreRefusedException(HttpStatusCode code, string? reason, ErrorStatus? status, string message) : Exception(message)
+internal sealed class StoreRefusedException(HttpStatusCode code, string? reason, ErrorStatus? status, string message) : Exception(message)
 {
     /// <summary>The HTTP status code of the response.</summary>
     public HttpStatusCode Code { get; } = code;
@@ -21,5 +21,5 @@ public sealed class StoreRefusedException(HttpStatusCode code, string? reason, E
 }
 
 /// <summary>Thrown when the connection is lost during an upload. The blob may or may not have been stored.</summary>
-public sealed class StoreInterruptedException(Uri? gateway, Exception cause)
+internal sealed class StoreInterruptedException(Uri? gateway, Exception cause)
     : Exception($"The connection to {gateway} broke while the blob was being stored: {cause.Message}", cause);

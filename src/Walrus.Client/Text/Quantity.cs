@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Walrus.Client.Text;
 
 /// <summary>Parses durations and sizes that are written as a number and a unit.</summary>
-public static class Quantity
+internal static class Quantity
 {
     private static readonly (string Unit, long Milliseconds)[] Durations =
     [

@@ -3,7 +3,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Text;
 
 /// <summary>Finds the number of shards to recommend when content exceeds the limits of a network.</summary>
-public static class ShardAdvice
+internal static class ShardAdvice
 {
     private static readonly RedStuffParameters[] Usual = [new(100), new(301), new(1000)];
 

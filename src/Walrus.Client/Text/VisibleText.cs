@@ -8,7 +8,7 @@ namespace Walrus.Client.Text;
 /// Makes users' text safe to print on one line.
 /// Names and attributes may contain characters that end the line, move the cursor or reverse the text direction.
 /// </summary>
-public static class VisibleText
+internal static class VisibleText
 {
     /// <summary>Replaces unsafe characters with escape sequences.</summary>
     public static string Visible(this string text)

@@ -4,7 +4,7 @@ using System.Diagnostics.Metrics;
 namespace Walrus.Client.Watching;
 
 /// <summary>The meter and activity source that all Walrus components share, so that all telemetry appears under one name.</summary>
-public static class WalrusTelemetry
+internal static class WalrusTelemetry
 {
     /// <summary>The name of the meter and of the activity source.</summary>
     public const string Name = "Walrus";

@@ -6,7 +6,7 @@ namespace Walrus.Client.Work;
 /// Runs computations on the thread pool with limited concurrency, so that encoding and verification never starve the threads that serve
 /// requests. Use one instance per process; it is thread-safe.
 /// </summary>
-public sealed class BoundedWork : IDisposable
+internal sealed class BoundedWork : IDisposable
 {
     private readonly SemaphoreSlim _slots;
     private TaskScheduler? _workers;

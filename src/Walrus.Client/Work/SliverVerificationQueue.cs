@@ -9,7 +9,7 @@ namespace Walrus.Client.Work;
 /// verify together: a quarter of the cost at 1000 shards. This class is thread-safe.
 /// </summary>
 /// <param name="work">Runs the verification.</param>
-public sealed class SliverVerificationQueue(VerifiedBlobMetadata metadata, BoundedWork work)
+internal sealed class SliverVerificationQueue(VerifiedBlobMetadata metadata, BoundedWork work)
 {
     private readonly Lock _gate = new();
     private List<Entry> _waiting = [];

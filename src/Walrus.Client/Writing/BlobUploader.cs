@@ -24,7 +24,7 @@ namespace Walrus.Client.Writing;
 /// <param name="options">The upload limits.</param>
 /// <param name="verifier">Verifies certificates. If a ledger in this process shares it, they are not verified twice.</param>
 /// <param name="meters">Creates the meter for the time to reach a quorum. If null, nothing is measured.</param>
-public sealed class BlobUploader(
+internal sealed class BlobUploader(
     StorageNodeClients clients, MemoryBudget memory, BoundedWork work, TimeProvider time,
     BlobUploaderOptions? options = null, IAggregateVerifier? verifier = null,
     IMeterFactory? meters = null)

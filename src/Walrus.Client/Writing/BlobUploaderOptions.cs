@@ -1,7 +1,7 @@
 namespace Walrus.Client.Writing;
 
 /// <summary>Limits for uploads to the storage nodes.</summary>
-public sealed record BlobUploaderOptions
+internal sealed record BlobUploaderOptions
 {
     /// <summary>The maximum time to wait for a quorum of confirmations.</summary>
     public TimeSpan Deadline { get; init; } = TimeSpan.FromMinutes(5);

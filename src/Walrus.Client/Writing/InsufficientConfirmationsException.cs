@@ -6,7 +6,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Client.Writing;
 
 /// <summary>Thrown when an upload ends without a quorum. Nodes keep the data that they received until the registration expires.</summary>
-public sealed class InsufficientConfirmationsException : Exception
+internal sealed class InsufficientConfirmationsException : Exception
 {
     /// <summary>Creates the exception with the result for each node.</summary>
     public InsufficientConfirmationsException(BlobId blob, int shards, ImmutableArray<NodeUploadResult> nodes)

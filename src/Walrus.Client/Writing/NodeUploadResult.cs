@@ -3,7 +3,7 @@ using Walrus.Client.Committees;
 namespace Walrus.Client.Writing;
 
 /// <summary>The state of an upload at one node.</summary>
-public enum NodeUploadState
+internal enum NodeUploadState
 {
     /// <summary>The node confirmed that it holds all its slivers.</summary>
     Confirmed,
@@ -19,4 +19,4 @@ public enum NodeUploadState
 /// <param name="Member">The node.</param>
 /// <param name="State">The state of the upload at this node.</param>
 /// <param name="Failure">The last failure, if any.</param>
-public sealed record NodeUploadResult(CommitteeMember Member, NodeUploadState State, Exception? Failure);
+internal sealed record NodeUploadResult(CommitteeMember Member, NodeUploadState State, Exception? Failure);

@@ -7,7 +7,7 @@ namespace Walrus.Client.Writing;
 /// A blob whose metadata has been computed, ready for upload. If memory allowed, its slivers were encoded in the same pass, and can be
 /// reused for any number of uploads. Disposing frees them, so do not dispose it while an upload is running.
 /// </summary>
-public sealed class PreparedBlob : IDisposable
+internal sealed class PreparedBlob : IDisposable
 {
     internal PreparedBlob(VerifiedBlobMetadata metadata, IBlobSource source, SliverBatch? slivers = null) =>
         (Metadata, Source, Slivers) = (metadata, source, slivers);

@@ -1,6 +1,9 @@
 using System.Runtime.InteropServices;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Heights;
+using Walrus.Consensus.Messages;
 
-namespace Walrus.Consensus;
+namespace Walrus.Consensus.Algorithm;
 
 /// <summary>
 /// Stores the consensus messages of one height, like the message log in the Tendermint paper. Only a few rounds are kept, and the algorithm

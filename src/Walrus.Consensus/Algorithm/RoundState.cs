@@ -1,4 +1,6 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Algorithm;
 
 /// <summary>
 /// The current round, step, locked block and valid block (lines 3 to 9 of the Tendermint paper's algorithm). A null locked or valid block

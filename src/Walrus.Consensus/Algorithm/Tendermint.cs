@@ -1,4 +1,6 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Algorithm;
 
 /// <summary>
 /// Implements one height of algorithm 1 in Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus" (arXiv 1807.04938). Line

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Numerics;
+using Walrus.Consensus.Messages;
 
-namespace Walrus.Consensus;
+namespace Walrus.Consensus.Committees;
 
 /// <summary>A member that failed to propose, and the ledger time until which that member is skipped.</summary>
 internal readonly record struct Absence(int Member, long UntilMs);

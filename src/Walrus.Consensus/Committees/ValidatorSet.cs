@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Messages;
 
-namespace Walrus.Consensus;
+namespace Walrus.Consensus.Committees;
 
 /// <summary>A node's id on the ledger.</summary>
 internal readonly record struct NodeId(Digest Value);

@@ -1,4 +1,8 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+
+namespace Walrus.Consensus.Heights;
 
 /// <summary>Requests missed decisions from peers, and limits how often this node responds to such requests (consensus 8).</summary>
 internal sealed class CatchUp(NodeId self, List<Output> outputs)

@@ -1,4 +1,9 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+
+namespace Walrus.Consensus.Heights;
 
 /// <summary>
 /// Runs <see cref="Tendermint"/> for one height. Signs its proposals and votes, routes the votes, and resends messages (consensus 4).

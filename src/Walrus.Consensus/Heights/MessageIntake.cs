@@ -1,4 +1,9 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+
+namespace Walrus.Consensus.Heights;
 
 /// <summary>
 /// Decides which messages of one height are added to the log. Verifies the messages, and limits how much peers can make a node store.

@@ -1,4 +1,9 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+
+namespace Walrus.Consensus.Heights;
 
 /// <summary>
 /// Builds certificates and double-vote evidence from the votes of one height. Votes are verified only when necessary, and a quorum of

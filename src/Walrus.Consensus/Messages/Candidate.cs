@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
 
-namespace Walrus.Consensus;
+namespace Walrus.Consensus.Messages;
 
 /// <summary>A proposed or decided block. Only the host interprets the block's body.</summary>
 /// <param name="Envelope">The block's envelope, which votes refer to.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.Consensus;
+namespace Walrus.Consensus.Messages;
 
 /// <summary>The steps of a round. The numeric values are part of the signed bytes.</summary>
 internal enum Step : byte

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Seam;
 
-namespace Walrus.Consensus;
+namespace Walrus.Consensus.Messages;
 
 /// <summary>Signs and verifies the messages of one height, and defines the bytes that are signed (consensus 3).</summary>
 internal sealed class MessageSigner(ISignatureScheme scheme, Digest network, ValidatorSet validators, ulong height)

@@ -1,4 +1,7 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Seam;
 
 /// <summary>An event that the host passes to a <see cref="Validator"/> (consensus 2).</summary>
 internal closed record Input

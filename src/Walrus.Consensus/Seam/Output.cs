@@ -1,4 +1,7 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Seam;
 
 /// <summary>An action for the host to perform. The host completes each action before it starts the next (consensus 2).</summary>
 internal closed record Output

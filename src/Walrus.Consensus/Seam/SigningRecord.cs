@@ -1,4 +1,8 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Seam;
 
 /// <summary>The state that a node must persist after it has signed a message (consensus 7). It must be excluded from backups.</summary>
 /// <param name="Height">The lowest height at which the node may sign.</param>

@@ -1,4 +1,6 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Seam;
 
 /// <summary>The timeouts of one node. Different nodes may use different values.</summary>
 internal sealed record TimingOptions

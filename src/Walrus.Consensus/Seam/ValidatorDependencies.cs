@@ -1,4 +1,8 @@
-namespace Walrus.Consensus;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Seam;
 
 /// <summary>The dependencies of a validator, which are the same at every height.</summary>
 internal sealed record ValidatorDependencies(

@@ -12,7 +12,7 @@ public interface IBcs<TSelf> where TSelf : IBcs<TSelf>
 }
 
 /// <summary>Converts complete values to and from BCS bytes.</summary>
-public static class BcsFormat
+internal static class BcsFormat
 {
     private const int LargestKeptBuffer = 64 * 1024;
 

@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Challenges;
 
 /// <summary>Defines a challenge answer, which is the hash of the values that two shards have in common.</summary>
-public static class AnswerFormat
+internal static class AnswerFormat
 {
     /// <summary>The length in bytes of the header that precedes the values.</summary>
     internal const int HeaderLength = 16 + Bytes32.Length + 2 * sizeof(ushort);

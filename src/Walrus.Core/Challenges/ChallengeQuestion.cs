@@ -5,7 +5,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Core.Challenges;
 
 /// <summary>The question that every shard must answer in a round of storage challenges. This type is immutable.</summary>
-public sealed class ChallengeQuestion
+internal sealed class ChallengeQuestion
 {
     /// <summary>Derives the question for a set of blobs from a seed.</summary>
     /// <param name="parameters">The network's parameters.</param>

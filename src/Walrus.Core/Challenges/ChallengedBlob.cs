@@ -8,7 +8,7 @@ namespace Walrus.Core.Challenges;
 /// <param name="SymbolSize">The size of each symbol in bytes.</param>
 /// <param name="BlockOffset">The offset of the block within every symbol.</param>
 /// <param name="BlockLength">The length of the block in bytes: 64, or the rest of the symbol if that is shorter.</param>
-public readonly record struct ChallengedBlob(BlobId Id, int SymbolSize, int BlockOffset, int BlockLength)
+internal readonly record struct ChallengedBlob(BlobId Id, int SymbolSize, int BlockOffset, int BlockLength)
 {
     /// <summary>The maximum length of a block in bytes. A block is the unit on which the erasure code operates.</summary>
     public const int MaxBlockLength = 64;

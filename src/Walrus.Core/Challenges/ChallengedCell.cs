@@ -10,7 +10,7 @@ namespace Walrus.Core.Challenges;
 /// <param name="Row">The shard s, which holds the primary sliver.</param>
 /// <param name="Column">The shard t, which holds the secondary sliver.</param>
 /// <param name="Offset">The offset of this value within the values for the two shards.</param>
-public readonly record struct ChallengedCell(ChallengedBlob Blob, ShardIndex Row, ShardIndex Column, int Offset)
+internal readonly record struct ChallengedCell(ChallengedBlob Blob, ShardIndex Row, ShardIndex Column, int Offset)
 {
     /// <summary>Returns the position of this cell in the blob's symbol matrix.</summary>
     public SymbolId SymbolIn(RedStuffParameters parameters) => new(

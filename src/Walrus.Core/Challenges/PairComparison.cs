@@ -5,7 +5,7 @@ using Walrus.Core.Recovery;
 namespace Walrus.Core.Challenges;
 
 /// <summary>The result of comparing the answers that two shards give for each other.</summary>
-public enum PairVerdict
+internal enum PairVerdict
 {
     /// <summary>The answers are equal, or differ only in excused blobs.</summary>
     Agreement,
@@ -20,14 +20,14 @@ public enum PairVerdict
 /// <summary>The evidence that a shard gives for one of its values.</summary>
 /// <param name="Symbol">The whole symbol, with a Merkle proof against the shard's own sliver.</param>
 /// <param name="Metadata">The metadata of the blob.</param>
-public sealed record CellProof(GeneralRecoverySymbol Symbol, VerifiedBlobMetadata Metadata);
+internal sealed record CellProof(GeneralRecoverySymbol Symbol, VerifiedBlobMetadata Metadata);
 
 /// <summary>Compares another shard's commitment with a local shard's result. This class sends no requests.</summary>
 /// <param name="own">The local shard.</param>
 /// <param name="isExcused">
 /// Returns whether to ignore differences in a blob, because it is now invalid or was on either node's deny list.
 /// </param>
-public sealed class PairComparison(ChallengeQuestion question, ShardIndex own, ShardIndex other, Func<BlobId, bool> isExcused)
+internal sealed class PairComparison(ChallengeQuestion question, ShardIndex own, ShardIndex other, Func<BlobId, bool> isExcused)
 {
     /// <summary>Returns whether the other shard's answer was computed from the given values.</summary>
     public bool AreCommitted(Bytes32 theirAnswer, ReadOnlySpan<byte> theirValues) =>

@@ -6,7 +6,7 @@ namespace Walrus.Core.Challenges;
 /// Computes one shard's answers from the challenged blocks of its slivers, one blob at a time. Memory use is about 6 MB with 1000 shards,
 /// regardless of how many blobs are challenged. This type is not thread-safe.
 /// </summary>
-public sealed unsafe class ShardAnswering : IDisposable
+internal sealed unsafe class ShardAnswering : IDisposable
 {
     private readonly ChallengeQuestion _question;
     private readonly ShardIndex _shard;

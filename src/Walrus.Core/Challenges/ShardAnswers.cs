@@ -8,7 +8,7 @@ namespace Walrus.Core.Challenges;
 /// <summary>The answers of a shard: one hash for every shard, including itself.</summary>
 /// <param name="Shard">The answering shard, s.</param>
 /// <param name="Answers">The hashes answer(s, 0) to answer(s, n − 1).</param>
-public sealed record ShardAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answers)
+internal sealed record ShardAnswers(ShardIndex Shard, ImmutableArray<Bytes32> Answers)
 {
     /// <summary>The shard's symbols of column blobs, or null if the round samples no such blob.</summary>
     internal CompactAnswer? Compact { get; init; }

@@ -9,7 +9,7 @@ namespace Walrus.Core.Encoding;
 /// Reconstructs a blob from verified slivers of one axis: any k1 primary slivers or any k2 secondary slivers. A column blob needs any
 /// k2 columns, and its rows are always verified, because their hashes define its content. This type is thread-safe.
 /// </summary>
-public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
+internal sealed class BlobDecoder(VerifiedBlobMetadata metadata)
 {
     /// <summary>
     /// Decodes the blob. Duplicate and surplus slivers are ignored. Systematic slivers are preferred, because they need no decoding. If
@@ -74,7 +74,7 @@ public sealed class BlobDecoder(VerifiedBlobMetadata metadata)
 }
 
 /// <summary>Thrown when there are too few distinct slivers to decode a blob.</summary>
-public sealed class NotEnoughSliversException : ProtocolException
+internal sealed class NotEnoughSliversException : ProtocolException
 {
     /// <summary>Creates the exception from the numbers of available and required slivers.</summary>
     public NotEnoughSliversException(int available, int required)

@@ -10,7 +10,7 @@ namespace Walrus.Core.Encoding;
 /// stays below about 300 MB plus a few megabytes per thread, regardless of the blob's size. This type is immutable and thread-safe.
 /// </summary>
 /// <param name="parameters">The network's parameters.</param>
-public sealed class BlobEncoder(RedStuffParameters parameters)
+internal sealed class BlobEncoder(RedStuffParameters parameters)
 {
     /// <summary>The network's parameters.</summary>
     public RedStuffParameters Parameters => parameters;

@@ -1,7 +1,7 @@
 namespace Walrus.Core.Encoding;
 
 /// <summary>How thoroughly a decoded blob is checked against its metadata.</summary>
-public enum ConsistencyCheck
+internal enum ConsistencyCheck
 {
     /// <summary>Performs no check. The caller either checks the blob itself or trusts the blob's writer.</summary>
     Skip,

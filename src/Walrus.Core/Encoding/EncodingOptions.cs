@@ -1,7 +1,7 @@
 namespace Walrus.Core.Encoding;
 
 /// <summary>Options for an operation on a whole blob. They do not affect the result.</summary>
-public sealed record EncodingOptions
+internal sealed record EncodingOptions
 {
     /// <summary>The default options: a single thread, without progress reporting or cancellation.</summary>
     public static EncodingOptions Default { get; } = new();

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Core.Encoding;
 
 /// <summary>Reads a blob from a file with positional reads, never with memory mapping. The caller opens and closes the file.</summary>
-public sealed class FileBlobSource : IBlobSource
+internal sealed class FileBlobSource : IBlobSource
 {
     private readonly SafeFileHandle _file;
 

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Core.Encoding;
 
 /// <summary>A file that a blob is decoded into. The caller opens the file for reading and writing, and closes it.</summary>
-public sealed class FileBlobTarget : IBlobTarget
+internal sealed class FileBlobTarget : IBlobTarget
 {
     private readonly SafeFileHandle _file;
 

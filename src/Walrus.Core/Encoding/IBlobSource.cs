@@ -1,7 +1,7 @@
 namespace Walrus.Core.Encoding;
 
 /// <summary>Provides random access to the bytes of a blob. Implementations must support concurrent reads.</summary>
-public interface IBlobSource
+internal interface IBlobSource
 {
     /// <summary>The length of the blob in bytes. It must not change.</summary>
     long Length { get; }

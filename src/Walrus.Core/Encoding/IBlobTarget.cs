@@ -3,7 +3,7 @@ namespace Walrus.Core.Encoding;
 /// <summary>
 /// A random-access destination for a decoded blob, which is also read back for checking. Implementations must support concurrent writes.
 /// </summary>
-public interface IBlobTarget : IBlobSource
+internal interface IBlobTarget : IBlobSource
 {
     /// <summary>Writes <paramref name="bytes"/> starting at <paramref name="offset"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The range lies outside the blob.</exception>

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Encoding;
 
 /// <summary>A sink that keeps its slivers in memory. The encoder writes to that memory directly and reads back from it.</summary>
-public interface ISliverMemory : ISliverSink
+internal interface ISliverMemory : ISliverSink
 {
     /// <summary>Returns the buffer of a requested sliver. Only the encoder may access it until encoding is complete.</summary>
     /// <param name="pair">The pair that the sliver belongs to.</param>

@@ -6,7 +6,7 @@ namespace Walrus.Core.Encoding;
 /// Receives slivers in pieces, in any order, as they are encoded. Several threads may write concurrently, but never to the same bytes.
 /// Every byte of every requested sliver is written exactly once.
 /// </summary>
-public interface ISliverSink
+internal interface ISliverSink
 {
     /// <summary>Receives a piece of one sliver's data.</summary>
     /// <param name="pair">The pair that the sliver belongs to.</param>

@@ -5,7 +5,7 @@ namespace Walrus.Core.Encoding;
 /// <summary>
 /// Thrown when a blob's slivers are not a valid encoding of any data. The blob was written incorrectly and cannot be read.
 /// </summary>
-public sealed class InconsistentBlobException : ProtocolException
+internal sealed class InconsistentBlobException : ProtocolException
 {
     /// <summary>Creates the exception for a blob.</summary>
     public InconsistentBlobException(BlobId blob) : base($"Blob {blob} is inconsistent: its slivers are not an encoding of its bytes.") =>

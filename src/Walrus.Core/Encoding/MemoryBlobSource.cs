@@ -2,7 +2,7 @@ namespace Walrus.Core.Encoding;
 
 /// <summary>A blob in memory.</summary>
 /// <param name="bytes">The bytes, which must not change while they are read.</param>
-public sealed class MemoryBlobSource(ReadOnlyMemory<byte> bytes) : IBlobSource
+internal sealed class MemoryBlobSource(ReadOnlyMemory<byte> bytes) : IBlobSource
 {
     /// <inheritdoc/>
     public long Length => bytes.Length;

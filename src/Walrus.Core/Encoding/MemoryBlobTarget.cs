@@ -2,7 +2,7 @@ namespace Walrus.Core.Encoding;
 
 /// <summary>An in-memory destination for a decoded blob.</summary>
 /// <param name="memory">The destination, whose length must equal the blob's length.</param>
-public sealed class MemoryBlobTarget(Memory<byte> memory) : IBlobTarget
+internal sealed class MemoryBlobTarget(Memory<byte> memory) : IBlobTarget
 {
     /// <inheritdoc/>
     public long Length => memory.Length;

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Walrus.Core.Files;
 
 // This file calls the operating system directly, because on Linux .NET's Flush(true) and FlushToDisk do not report a failed fsync.
-public static partial class DurableFile
+internal static partial class DurableFile
 {
     private const int Interrupted = 4, InvalidArgument = 22, NoSuchControl = 25, NotSupportedOnMacOS = 45;
     private const int FullSync = 51;

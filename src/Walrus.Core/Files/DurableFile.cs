@@ -7,7 +7,7 @@ namespace Walrus.Core.Files;
 /// Writes small files so that they survive a power loss once the call returns. Syncing the contents is not enough, because the file name is
 /// stored in the folder, which must also be synced.
 /// </summary>
-public static partial class DurableFile
+internal static partial class DurableFile
 {
     private const string Unfinished = ".part";
 

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Hashing;
 
 /// <summary>Unkeyed BLAKE2b with a 32-byte digest (RFC 7693). The protocol uses it for all of its hashes.</summary>
-public static class Blake2b256
+internal static class Blake2b256
 {
     /// <summary>The size of a digest in bytes.</summary>
     public const int DigestSize = Bytes32.Length;

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Hashing;
 
 /// <summary>Computes a BLAKE2b-256 digest incrementally. This type is not thread-safe.</summary>
-public sealed class Blake2b256Hasher
+internal sealed class Blake2b256Hasher
 {
     private readonly ulong[] _state = new ulong[8];
     private readonly byte[] _block = new byte[Blake2bConstants.BlockSize];

@@ -11,7 +11,7 @@ public enum Axis : byte
 }
 
 /// <summary>Operations on <see cref="Axis"/>.</summary>
-public static class AxisExtensions
+internal static class AxisExtensions
 {
     /// <summary>Returns the other axis.</summary>
     public static Axis Orthogonal(this Axis axis) => axis == Axis.Primary ? Axis.Secondary : Axis.Primary;

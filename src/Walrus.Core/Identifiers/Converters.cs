@@ -9,7 +9,7 @@ namespace Walrus.Core.Identifiers;
 
 /// <summary>Converts an id to and from a JSON string. Ids can also be used as dictionary keys.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public class IdJsonConverter<T> : JsonConverter<T> where T : struct, IParsable<T>
+internal class IdJsonConverter<T> : JsonConverter<T> where T : struct, IParsable<T>
 {
     /// <inheritdoc/>
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
@@ -43,7 +43,7 @@ public class IdJsonConverter<T> : JsonConverter<T> where T : struct, IParsable<T
 
 /// <summary>Writes an epoch or an index as a JSON number. Also reads <c>{"value":5}</c>, which earlier releases wrote.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NumberJsonConverter<T> : IdJsonConverter<T> where T : struct, IParsable<T>
+internal sealed class NumberJsonConverter<T> : IdJsonConverter<T> where T : struct, IParsable<T>
 {
     /// <inheritdoc/>
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
@@ -71,7 +71,7 @@ public sealed class NumberJsonConverter<T> : IdJsonConverter<T> where T : struct
 
 /// <summary>Converts an id to and from a string, for configuration binding, MVC and Json.NET.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public class IdTypeConverter<T> : TypeConverter where T : struct, IParsable<T>
+internal class IdTypeConverter<T> : TypeConverter where T : struct, IParsable<T>
 {
     /// <inheritdoc/>
     public override bool CanConvertFrom(ITypeDescriptorContext? context, Type sourceType) => sourceType == typeof(string);
@@ -83,7 +83,7 @@ public class IdTypeConverter<T> : TypeConverter where T : struct, IParsable<T>
 
 /// <summary>Converts a string to an epoch or an index, for configuration binding, MVC and Json.NET dictionary keys.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NumberTypeConverter<T> : IdTypeConverter<T> where T : struct, IParsable<T>
+internal sealed class NumberTypeConverter<T> : IdTypeConverter<T> where T : struct, IParsable<T>
 {
     /// <summary>
     /// Always returns false, although <see cref="TypeConverter.ConvertToString(object)"/> works. If this returned true, Json.NET would

@@ -6,7 +6,7 @@ namespace Walrus.Core.Merkle;
 /// Incrementally computes the leaf hashes of many long symbols. Each call passes the next equal-sized slice of every symbol. The state uses
 /// 65 bytes per symbol of caller-provided memory, and a new instance can be created over that memory for each slice.
 /// </summary>
-public readonly unsafe ref struct LeafStates
+internal readonly unsafe ref struct LeafStates
 {
     /// <summary>The size of every slice except the last must be a multiple of this many bytes.</summary>
     public const int SliceUnit = Blake2bConstants.BlockSize;

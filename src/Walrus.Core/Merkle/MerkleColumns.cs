@@ -6,7 +6,7 @@ namespace Walrus.Core.Merkle;
 /// Hashes many trees of the same shape at once. Nodes are stored in column-major order, with node t of tree r at index t · trees + r. This
 /// allows each level of all trees to be hashed in large batches, even if the trees are small.
 /// </summary>
-public static class MerkleColumns
+internal static class MerkleColumns
 {
     /// <summary>Returns the number of levels above the leaves, which is the binary logarithm of the leaf count, rounded up.</summary>
     public static int Height(int leaves)

@@ -6,7 +6,7 @@ namespace Walrus.Core.Merkle;
 /// <summary>
 /// Computes Merkle tree hashes in batches, without allocating. The methods throw an <see cref="ArgumentException"/> if a span is too short.
 /// </summary>
-public static unsafe class MerkleHasher
+internal static unsafe class MerkleHasher
 {
     private const int DigestSize = Bytes32.Length;
 

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Merkle;
 
 /// <summary>A node of a Merkle tree, which is either empty or a digest. The default value is the empty node.</summary>
-public readonly record struct MerkleNode : IBcs<MerkleNode>
+internal readonly record struct MerkleNode : IBcs<MerkleNode>
 {
     private const int EmptyVariant = 0;
     private const int DigestVariant = 1;

@@ -7,7 +7,7 @@ namespace Walrus.Core.Merkle;
 /// <summary>
 /// A proof that a leaf is at a given position in a tree. It consists of the sibling nodes on the path from the leaf to the root.
 /// </summary>
-public sealed class MerkleProof : IBcs<MerkleProof>, IEquatable<MerkleProof>
+internal sealed class MerkleProof : IBcs<MerkleProof>, IEquatable<MerkleProof>
 {
     /// <summary>The maximum length of a path. It exceeds the height of every tree that is in use.</summary>
     public const int MaxPathLength = 32;

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Merkle;
 
 /// <summary>An immutable Merkle tree that keeps all of its nodes, so that it can produce proofs for its leaves.</summary>
-public sealed class MerkleTree
+internal sealed class MerkleTree
 {
     private readonly byte[] _nodes;
 

@@ -7,7 +7,7 @@ namespace Walrus.Core.Messages;
 /// Specifies whether a blob is registered as permanent or as deletable. A deletable registration identifies its blob object.
 /// </summary>
 /// <param name="DeletableObject">The blob object of a deletable blob, or null for a permanent blob.</param>
-public readonly record struct BlobPersistence(ObjectId? DeletableObject) : IBcs<BlobPersistence>
+internal readonly record struct BlobPersistence(ObjectId? DeletableObject) : IBcs<BlobPersistence>
 {
     /// <summary>A blob that is stored until it expires.</summary>
     public static BlobPersistence Permanent => default;

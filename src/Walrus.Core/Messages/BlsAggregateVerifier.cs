@@ -4,7 +4,7 @@ using Walrus.Core.Signatures;
 namespace Walrus.Core.Messages;
 
 /// <summary>Verifies BLS12-381 aggregate signatures with a single pairing check, regardless of the number of signers.</summary>
-public sealed class BlsAggregateVerifier : IAggregateVerifier
+internal sealed class BlsAggregateVerifier : IAggregateVerifier
 {
     /// <inheritdoc/>
     public bool IsSignedBy(

@@ -8,7 +8,7 @@ namespace Walrus.Core.Messages;
 /// passed to an <see cref="ICertificateVerifier"/>. The BCS encoding is the signature without a length prefix, followed by the bitmap and
 /// the message.
 /// </summary>
-public sealed class Certificate : IBcs<Certificate>
+internal sealed class Certificate : IBcs<Certificate>
 {
     /// <summary>Creates a certificate from its parts.</summary>
     /// <param name="signature">The aggregate signature, 96 bytes.</param>

@@ -1,7 +1,7 @@
 namespace Walrus.Core.Messages;
 
 /// <summary>The error names with which the ledger rejects a certificate.</summary>
-public static class CertificateReasons
+internal static class CertificateReasons
 {
     /// <summary>The bitmap is too long, or refers to a member that does not exist.</summary>
     public const string InvalidBitmap = "EInvalidBitmap";

@@ -3,7 +3,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Core.Messages;
 
 /// <summary>Specifies how many shards must sign a certificate.</summary>
-public enum CertificateStrength
+internal enum CertificateStrength
 {
     /// <summary>Requires enough shards that any two sets of signers have a correct node in common.</summary>
     Quorum,
@@ -13,7 +13,7 @@ public enum CertificateStrength
 }
 
 /// <summary>Operations on <see cref="CertificateStrength"/>.</summary>
-public static class CertificateStrengths
+internal static class CertificateStrengths
 {
     /// <summary>Returns the strength that a certificate for this message type requires.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Messages of this type are not certified by the committee.</exception>

@@ -6,7 +6,7 @@ namespace Walrus.Core.Messages;
 /// Checks a certificate's bitmap, weight, header and signature. The signature is checked last, because it is the most expensive.
 /// </summary>
 /// <param name="signatures">Checks the aggregate signature.</param>
-public sealed class CertificateVerifier(IAggregateVerifier signatures) : ICertificateVerifier
+internal sealed class CertificateVerifier(IAggregateVerifier signatures) : ICertificateVerifier
 {
     /// <summary>Creates a verifier that checks BLS signatures.</summary>
     public CertificateVerifier() : this(new BlsAggregateVerifier()) { }

@@ -6,4 +6,4 @@ namespace Walrus.Core.Messages;
 /// <param name="Message">The message.</param>
 /// <param name="Signers">The positions of the signers in the committee.</param>
 /// <param name="Weight">The total number of shards that the signers hold.</param>
-public sealed record CertifiedMessage(ProtocolMessage Message, ImmutableArray<ushort> Signers, int Weight);
+internal sealed record CertifiedMessage(ProtocolMessage Message, ImmutableArray<ushort> Signers, int Weight);

@@ -9,7 +9,7 @@ namespace Walrus.Core.Messages;
 /// </summary>
 /// <param name="Network">The id of the network.</param>
 /// <param name="Round">The zero-based round of the epoch's challenge.</param>
-public sealed record ChallengeNonceMessage(Bytes32 Network, byte Round) : MessageBody
+internal sealed record ChallengeNonceMessage(Bytes32 Network, byte Round) : MessageBody
 {
     /// <inheritdoc/>
     public override IntentType Type => IntentType.ChallengeNonce;

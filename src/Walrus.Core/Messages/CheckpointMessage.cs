@@ -6,7 +6,7 @@ namespace Walrus.Core.Messages;
 /// <summary>States that a node has replayed the ledger up to a block.</summary>
 /// <param name="Height">The height of the block.</param>
 /// <param name="HeaderHash">The hash of the block's header.</param>
-public sealed record CheckpointMessage(ulong Height, Bytes32 HeaderHash) : MessageBody
+internal sealed record CheckpointMessage(ulong Height, Bytes32 HeaderHash) : MessageBody
 {
     /// <inheritdoc/>
     public override IntentType Type => IntentType.Checkpoint;

@@ -7,7 +7,7 @@ namespace Walrus.Core.Messages;
 /// Collects confirmations of one message until they form a certificate. Once there are enough signatures, their aggregate is verified. Only
 /// if that fails are they verified individually, and the invalid signatures dropped. This type is not thread-safe.
 /// </summary>
-public sealed class ConfirmationAggregator
+internal sealed class ConfirmationAggregator
 {
     private readonly CertifyingCommittee _committee;
     private readonly byte[] _message;

@@ -9,7 +9,7 @@ namespace Walrus.Core.Messages;
 /// A certificate in the format that publishers and relays use: a list of signer indices, a message and an aggregate signature.
 /// </summary>
 [JsonConverter(typeof(ConfirmationCertificateJsonConverter))]
-public sealed class ConfirmationCertificate : IBcs<ConfirmationCertificate>
+internal sealed class ConfirmationCertificate : IBcs<ConfirmationCertificate>
 {
     /// <summary>Creates a certificate from its parts.</summary>
     /// <param name="signers">The signers' positions in the committee of the message's epoch, without duplicates.</param>

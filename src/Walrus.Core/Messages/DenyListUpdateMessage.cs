@@ -8,7 +8,7 @@ namespace Walrus.Core.Messages;
 /// <param name="Sequence">A number that increases with every update.</param>
 /// <param name="Size">The size of the list in bytes.</param>
 /// <param name="Root">A commitment to the list.</param>
-public sealed record DenyListUpdateMessage(ObjectId NodeId, ulong Sequence, ulong Size, Bytes32 Root) : MessageBody
+internal sealed record DenyListUpdateMessage(ObjectId NodeId, ulong Sequence, ulong Size, Bytes32 Root) : MessageBody
 {
     /// <inheritdoc/>
     public override IntentType Type => IntentType.DenyListUpdate;

@@ -5,7 +5,7 @@ namespace Walrus.Core.Messages;
 
 /// <summary>States that a deny-listed blob is to be deleted from the whole network.</summary>
 /// <param name="BlobId">The blob.</param>
-public sealed record DenyListedBlobDeletedMessage(BlobId BlobId) : MessageBody
+internal sealed record DenyListedBlobDeletedMessage(BlobId BlobId) : MessageBody
 {
     /// <inheritdoc/>
     public override IntentType Type => IntentType.DenyListedBlobDeleted;

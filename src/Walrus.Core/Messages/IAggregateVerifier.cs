@@ -6,7 +6,7 @@ namespace Walrus.Core.Messages;
 /// Verifies an aggregate signature, which is the only expensive step in verifying a certificate. It is a separate interface so that tests
 /// that do not concern signatures can substitute a fast fake.
 /// </summary>
-public interface IAggregateVerifier
+internal interface IAggregateVerifier
 {
     /// <summary>Whether <paramref name="signature"/> is the aggregate of the signers' signatures over <paramref name="message"/>.</summary>
     /// <param name="signers">The positions of the signers, without duplicates.</param>

@@ -1,7 +1,7 @@
 namespace Walrus.Core.Messages;
 
 /// <summary>Verifies certificates.</summary>
-public interface ICertificateVerifier
+internal interface ICertificateVerifier
 {
     /// <summary>
     /// Verifies that a certificate is for the committee's epoch and has enough weight for its message type, and returns its message.

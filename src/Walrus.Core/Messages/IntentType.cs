@@ -1,7 +1,7 @@
 namespace Walrus.Core.Messages;
 
 /// <summary>The type of a signed message. The numeric value is the first byte of the message.</summary>
-public enum IntentType : byte
+internal enum IntentType : byte
 {
     /// <summary>A node proves that it holds the key that it registers.</summary>
     ProofOfPossession = 0,

@@ -5,7 +5,7 @@ namespace Walrus.Core.Messages;
 
 /// <summary>States that a node has verified a proof that a blob is inconsistently encoded.</summary>
 /// <param name="BlobId">The blob.</param>
-public sealed record InvalidBlobIdMessage(BlobId BlobId) : MessageBody
+internal sealed record InvalidBlobIdMessage(BlobId BlobId) : MessageBody
 {
     /// <inheritdoc/>
     public override IntentType Type => IntentType.InvalidBlobId;

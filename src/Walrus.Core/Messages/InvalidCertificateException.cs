@@ -1,7 +1,7 @@
 namespace Walrus.Core.Messages;
 
 /// <summary>Thrown when a certificate is not valid.</summary>
-public sealed class InvalidCertificateException : ProtocolException
+internal sealed class InvalidCertificateException : ProtocolException
 {
     /// <summary>Creates the exception with one of <see cref="CertificateReasons"/> and a message.</summary>
     public InvalidCertificateException(string reason, string message) : base(message) => Reason = reason;

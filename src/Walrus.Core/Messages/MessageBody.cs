@@ -3,7 +3,7 @@ using Walrus.Core.Bcs;
 namespace Walrus.Core.Messages;
 
 /// <summary>The body of a message. It follows a seven-byte header that contains the type, version, application id and epoch.</summary>
-public abstract record MessageBody
+internal abstract record MessageBody
 {
     private protected MessageBody() { }
 

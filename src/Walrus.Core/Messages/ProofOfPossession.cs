@@ -10,7 +10,7 @@ namespace Walrus.Core.Messages;
 /// </summary>
 /// <param name="Account">The account that registers the node.</param>
 /// <param name="Key">The key.</param>
-public sealed record ProofOfPossession(Address Account, BlsPublicKey Key) : MessageBody
+internal sealed record ProofOfPossession(Address Account, BlsPublicKey Key) : MessageBody
 {
     /// <inheritdoc/>
     public override IntentType Type => IntentType.ProofOfPossession;

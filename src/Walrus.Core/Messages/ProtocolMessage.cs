@@ -6,7 +6,7 @@ namespace Walrus.Core.Messages;
 /// <summary>A message that nodes sign. It consists of a type, version 0, application id 3, an epoch and a body.</summary>
 /// <param name="Epoch">The epoch in which the message is signed. The message is valid only in that epoch.</param>
 /// <param name="Body">The content of the message.</param>
-public sealed record ProtocolMessage(Epoch Epoch, MessageBody Body) : IBcs<ProtocolMessage>
+internal sealed record ProtocolMessage(Epoch Epoch, MessageBody Body) : IBcs<ProtocolMessage>
 {
     /// <summary>The only version of the message header.</summary>
     public const byte IntentVersion = 0;

@@ -6,7 +6,7 @@ namespace Walrus.Core.Messages;
 /// <summary>States that a protocol version takes effect in an epoch.</summary>
 /// <param name="StartEpoch">The first epoch of the version.</param>
 /// <param name="Version">The version.</param>
-public sealed record ProtocolVersionMessage(Epoch StartEpoch, ulong Version) : MessageBody
+internal sealed record ProtocolVersionMessage(Epoch StartEpoch, ulong Version) : MessageBody
 {
     /// <inheritdoc/>
     public override IntentType Type => IntentType.ProtocolVersion;

@@ -11,7 +11,7 @@ namespace Walrus.Core.Messages;
 /// <see cref="ParseSignature"/> is called.
 /// </summary>
 [JsonConverter(typeof(SignedMessageJsonConverter))]
-public sealed class SignedMessage : IBcs<SignedMessage>
+internal sealed class SignedMessage : IBcs<SignedMessage>
 {
     /// <summary>Creates a signed message from received bytes, without verifying it.</summary>
     /// <param name="message">The bytes that are signed.</param>

@@ -5,7 +5,7 @@ namespace Walrus.Core.Messages;
 /// <summary>
 /// Encodes sets of committee members as bitmaps. Member t is bit t mod 8 of byte t / 8, counting from the least significant bit.
 /// </summary>
-public static class SignerBitmap
+internal static class SignerBitmap
 {
     /// <summary>Creates a bitmap of ceil(members / 8) bytes.</summary>
     /// <param name="signers">The member indices, in any order. Duplicates are ignored.</param>

@@ -9,7 +9,7 @@ namespace Walrus.Core.Messages;
 /// </summary>
 /// <param name="BlobId">The blob.</param>
 /// <param name="Persistence">Whether the blob is registered as permanent or as deletable.</param>
-public sealed record StorageConfirmation(BlobId BlobId, BlobPersistence Persistence) : MessageBody
+internal sealed record StorageConfirmation(BlobId BlobId, BlobPersistence Persistence) : MessageBody
 {
     /// <inheritdoc/>
     public override IntentType Type => IntentType.StorageConfirmation;

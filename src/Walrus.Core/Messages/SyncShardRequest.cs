@@ -10,7 +10,7 @@ namespace Walrus.Core.Messages;
 /// <param name="StartingBlobId">The first blob id, inclusive.</param>
 /// <param name="SliverCount">The maximum number of slivers to return.</param>
 /// <param name="Epoch">The epoch of the request.</param>
-public sealed record SyncShardRequest(ShardIndex Shard, Axis Axis, BlobId StartingBlobId, ulong SliverCount, Epoch Epoch) : MessageBody
+internal sealed record SyncShardRequest(ShardIndex Shard, Axis Axis, BlobId StartingBlobId, ulong SliverCount, Epoch Epoch) : MessageBody
 {
     private const uint Version1 = 0;
 

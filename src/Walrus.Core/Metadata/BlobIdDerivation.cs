@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Metadata;
 
 /// <summary>Derives a blob id from the values that are registered on the ledger.</summary>
-public static class BlobIdDerivation
+internal static class BlobIdDerivation
 {
     /// <summary>Hashes the encoding type, the unencoded length in bytes, and the root of the Merkle tree over the sliver pairs.</summary>
     public static BlobId Derive(EncodingType encodingType, ulong size, Bytes32 root)

@@ -13,7 +13,7 @@ namespace Walrus.Core.Metadata;
 /// Version 1 of a blob's metadata: its encoding type, its length and the Merkle roots of all its slivers. This type is immutable. Metadata
 /// from another party is untrusted until it has passed <see cref="VerifiedBlobMetadata.Verify"/>.
 /// </summary>
-public sealed class BlobMetadata : IBcs<BlobMetadata>
+internal sealed class BlobMetadata : IBcs<BlobMetadata>
 {
     private const int Version1 = 0;
     private const int LeafSize = 2 * Bytes32.Length;

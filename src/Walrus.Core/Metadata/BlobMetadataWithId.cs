@@ -6,7 +6,7 @@ namespace Walrus.Core.Metadata;
 /// <summary>Metadata together with its claimed blob id. This is the form in which nodes return metadata.</summary>
 /// <param name="BlobId">The claimed blob id.</param>
 /// <param name="Metadata">The metadata.</param>
-public sealed record BlobMetadataWithId(BlobId BlobId, BlobMetadata Metadata) : IBcs<BlobMetadataWithId>
+internal sealed record BlobMetadataWithId(BlobId BlobId, BlobMetadata Metadata) : IBcs<BlobMetadataWithId>
 {
     /// <inheritdoc/>
     public void Write(BcsWriter writer)

@@ -1,7 +1,7 @@
 namespace Walrus.Core.Metadata;
 
 /// <summary>The reason why metadata was rejected.</summary>
-public enum MetadataFault
+internal enum MetadataFault
 {
     /// <summary>The number of sliver pairs is not the number of shards.</summary>
     WrongPairCount,

@@ -7,7 +7,7 @@ namespace Walrus.Core.Metadata;
 /// <summary>The metadata of one sliver pair: the Merkle roots of its two expanded slivers.</summary>
 /// <param name="PrimaryRoot">The root of primary sliver p.</param>
 /// <param name="SecondaryRoot">The root of secondary sliver n - 1 - p.</param>
-public readonly record struct SliverPairMetadata(Bytes32 PrimaryRoot, Bytes32 SecondaryRoot) : IBcs<SliverPairMetadata>
+internal readonly record struct SliverPairMetadata(Bytes32 PrimaryRoot, Bytes32 SecondaryRoot) : IBcs<SliverPairMetadata>
 {
     /// <summary>The length in bytes of the BCS encoding, which consists of two digests, each preceded by its variant index.</summary>
     public const int BcsLength = 2 * (1 + Bytes32.Length);

@@ -9,7 +9,7 @@ namespace Walrus.Core.Metadata;
 /// Metadata that is known to match its blob id, and can therefore be used to verify slivers and symbols. Instances are created only by
 /// verifying metadata or by encoding the blob. This type is immutable.
 /// </summary>
-public sealed class VerifiedBlobMetadata
+internal sealed class VerifiedBlobMetadata
 {
     private readonly CompactGeometry? _geometry;
 

@@ -1,7 +1,7 @@
 namespace Walrus.Core.Parameters;
 
 /// <summary>Thrown when a blob exceeds the maximum size for the network's shard count.</summary>
-public sealed class BlobTooLargeException : ProtocolException
+internal sealed class BlobTooLargeException : ProtocolException
 {
     /// <summary>Creates the exception. The size and the limit are in bytes.</summary>
     public BlobTooLargeException(long size, long limit, int shards)

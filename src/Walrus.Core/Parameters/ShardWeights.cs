@@ -4,7 +4,7 @@ namespace Walrus.Core.Parameters;
 /// The fault and quorum thresholds for n shards. All components use the same thresholds as the ledger. The weight <c>w</c> is a number of
 /// shards.
 /// </summary>
-public static class ShardWeights
+internal static class ShardWeights
 {
     /// <summary>Returns f = floor((n - 1) / 3), the largest number of shards that may be Byzantine.</summary>
     public static int MaxFaulty(int shards) => (shards - 1) / 3;

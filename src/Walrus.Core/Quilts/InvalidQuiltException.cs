@@ -1,7 +1,7 @@
 namespace Walrus.Core.Quilts;
 
 /// <summary>Thrown when a blob is not a version 1 quilt, or when its description of its patches is inconsistent.</summary>
-public sealed class InvalidQuiltException : ProtocolException
+internal sealed class InvalidQuiltException : ProtocolException
 {
     /// <summary>Creates the exception with a message.</summary>
     public InvalidQuiltException(string message) : base(message) { }

@@ -8,7 +8,7 @@ namespace Walrus.Core.Quilts;
 /// Packs files into one blob so that each file can be read separately. A quilt is an ordinary blob source, so encode it to get its blob id.
 /// Small quilts are assembled in memory, and large quilts read their files on demand.
 /// </summary>
-public sealed class Quilt : IBlobSource
+internal sealed class Quilt : IBlobSource
 {
     /// <summary>
     /// The maximum size in bytes of a quilt that is assembled in memory. This is faster than reading short symbols one at a time.

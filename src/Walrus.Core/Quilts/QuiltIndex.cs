@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Walrus.Core.Quilts;
 
 /// <summary>The ordered list of a quilt's patches. This type is immutable.</summary>
-public sealed class QuiltIndex
+internal sealed class QuiltIndex
 {
     internal QuiltIndex(ImmutableArray<QuiltPatch> patches) => Patches = patches;
 

@@ -8,7 +8,7 @@ namespace Walrus.Core.Quilts;
 /// </param>
 /// <param name="Tags">The patch's key-value tags.</param>
 /// <param name="Contents">The file's contents, which share memory with the slivers that they were read from.</param>
-public sealed record QuiltPatchData(string Identifier, QuiltTags Tags, IBlobSource Contents)
+internal sealed record QuiltPatchData(string Identifier, QuiltTags Tags, IBlobSource Contents)
 {
     /// <summary>Copies the file's contents to a new array.</summary>
     /// <exception cref="OverflowException">The contents are too large for an array.</exception>

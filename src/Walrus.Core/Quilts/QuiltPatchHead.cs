@@ -7,7 +7,7 @@ namespace Walrus.Core.Quilts;
 /// <param name="Tags">The patch's key-value tags.</param>
 /// <param name="Start">The offset of the file's first byte within the patch's concatenated columns.</param>
 /// <param name="Length">The length of the file in bytes.</param>
-public sealed record QuiltPatchHead(string Identifier, QuiltTags Tags, int Start, long Length)
+internal sealed record QuiltPatchHead(string Identifier, QuiltTags Tags, int Start, long Length)
 {
     /// <summary>
     /// The maximum size of a header in bytes, which is reached when both the identifier and the tags have their maximum length.

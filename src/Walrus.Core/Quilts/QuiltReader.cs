@@ -9,7 +9,7 @@ namespace Walrus.Core.Quilts;
 /// Reads the index or individual patches of a quilt from only the columns that contain them. Each column is a secondary sliver. The caller
 /// supplies verified slivers, and memory use is bounded by their size. This type is immutable.
 /// </summary>
-public sealed class QuiltReader
+internal sealed class QuiltReader
 {
     private readonly BlobId _quilt;
     private readonly QuiltGeometry _geometry;

@@ -1,7 +1,7 @@
 namespace Walrus.Core.Quilts;
 
 /// <summary>The reason why files cannot be packed into a quilt.</summary>
-public enum QuiltRefusal
+internal enum QuiltRefusal
 {
     /// <summary>There are more patches than available columns. One column is reserved for the index.</summary>
     TooManyPatches,

@@ -1,7 +1,7 @@
 namespace Walrus.Core.Quilts;
 
 /// <summary>Thrown when files cannot be packed into a quilt.</summary>
-public sealed class QuiltRefusedException : ProtocolException
+internal sealed class QuiltRefusedException : ProtocolException
 {
     /// <summary>Creates the exception with a reason and a message.</summary>
     public QuiltRefusedException(QuiltRefusal reason, string message) : base(message) => Reason = reason;

@@ -3,7 +3,7 @@ using Walrus.Core.Bcs;
 namespace Walrus.Core.Quilts;
 
 /// <summary>The key-value tags of a patch, sorted by the BCS encoding of their keys. This type is immutable.</summary>
-public sealed class QuiltTags : IBcs<QuiltTags>, IEquatable<QuiltTags>
+internal sealed class QuiltTags : IBcs<QuiltTags>, IEquatable<QuiltTags>
 {
     /// <summary>The maximum size in bytes of one patch's BCS-encoded tags.</summary>
     public const int MaxBytes = 65_535;

@@ -6,7 +6,7 @@ namespace Walrus.Core.Recovery;
 /// <summary>A symbol that is used to recover a sliver. The axis of that sliver is not stored, and must be known from the context.</summary>
 /// <param name="Index">The index of the sliver on the other axis that the symbol comes from.</param>
 /// <param name="Data">The bytes of the symbol.</param>
-public sealed record DecodingSymbol(SliverIndex Index, ReadOnlyMemory<byte> Data) : IBcs<DecodingSymbol>
+internal sealed record DecodingSymbol(SliverIndex Index, ReadOnlyMemory<byte> Data) : IBcs<DecodingSymbol>
 {
     /// <inheritdoc/>
     public bool Equals(DecodingSymbol? other) => other is not null && Index == other.Index && Data.Span.SequenceEqual(other.Data.Span);

@@ -13,7 +13,7 @@ namespace Walrus.Core.Recovery;
 /// <param name="Symbol">The cell's data, together with the index of the source sliver.</param>
 /// <param name="TargetIndex">The index of the target sliver, which is also the leaf index in the source's tree.</param>
 /// <param name="Proof">The Merkle proof in the tree of the expanded source sliver.</param>
-public sealed record GeneralRecoverySymbol(Axis TargetAxis, DecodingSymbol Symbol, SliverIndex TargetIndex, MerkleProof Proof)
+internal sealed record GeneralRecoverySymbol(Axis TargetAxis, DecodingSymbol Symbol, SliverIndex TargetIndex, MerkleProof Proof)
     : IBcs<GeneralRecoverySymbol>
 {
     /// <summary>The axis of the source sliver.</summary>

@@ -11,7 +11,7 @@ namespace Walrus.Core.Recovery;
 /// Proves that a blob was encoded incorrectly. It consists of verified symbols that decode to a sliver that does not match the metadata.
 /// The untagged wire format omits the axis, which must be known from the context. The tagged format includes it.
 /// </summary>
-public sealed class InconsistencyProof
+internal sealed class InconsistencyProof
 {
     /// <summary>Creates a proof from its parts.</summary>
     /// <param name="axis">The axis of the inconsistent sliver.</param>
@@ -108,7 +108,7 @@ public sealed class InconsistencyProof
 }
 
 /// <summary>Thrown when an inconsistency proof is not valid.</summary>
-public sealed class InvalidInconsistencyProofException : ProtocolException
+internal sealed class InvalidInconsistencyProofException : ProtocolException
 {
     /// <summary>Creates the exception with a message.</summary>
     public InvalidInconsistencyProofException(string message) : base(message) { }

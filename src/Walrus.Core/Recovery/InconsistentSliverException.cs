@@ -4,7 +4,7 @@ namespace Walrus.Core.Recovery;
 /// Thrown when verified symbols decode to a sliver that does not match the metadata, which means that the blob was encoded incorrectly. The
 /// exception carries the proof.
 /// </summary>
-public sealed class InconsistentSliverException : ProtocolException
+internal sealed class InconsistentSliverException : ProtocolException
 {
     /// <summary>Creates the exception with its proof.</summary>
     public InconsistentSliverException(InconsistencyProof proof)

@@ -8,7 +8,7 @@ namespace Walrus.Core.Recovery;
 /// </summary>
 /// <param name="Symbol">The symbol.</param>
 /// <param name="Proof">The Merkle proof in the tree of the expanded source sliver.</param>
-public sealed record RecoverySymbol(DecodingSymbol Symbol, MerkleProof Proof) : IBcs<RecoverySymbol>
+internal sealed record RecoverySymbol(DecodingSymbol Symbol, MerkleProof Proof) : IBcs<RecoverySymbol>
 {
     /// <inheritdoc/>
     public void Write(BcsWriter writer)

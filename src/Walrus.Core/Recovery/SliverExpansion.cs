@@ -10,7 +10,7 @@ namespace Walrus.Core.Recovery;
 /// A stored sliver that has been expanded to n symbols, together with its Merkle tree. It provides the symbols that other nodes request to
 /// recover their slivers. This type is immutable, and uses memory for n symbols plus 64 n bytes.
 /// </summary>
-public sealed class SliverExpansion
+internal sealed class SliverExpansion
 {
     private readonly byte[] _symbols;
     private readonly MerkleTree _tree;

@@ -8,7 +8,7 @@ using Walrus.Core.Slivers;
 namespace Walrus.Core.Recovery;
 
 /// <summary>Recovers a lost sliver from symbols of slivers on the other axis.</summary>
-public static class SliverRecovery
+internal static class SliverRecovery
 {
     /// <summary>
     /// Verifies the symbols, decodes the sliver and checks it against the metadata. Decoding uses exactly the required number of symbols,
@@ -98,7 +98,7 @@ public static class SliverRecovery
 }
 
 /// <summary>Thrown when there are too few distinct symbols of the correct size to recover a sliver.</summary>
-public sealed class NotEnoughSymbolsException : ProtocolException
+internal sealed class NotEnoughSymbolsException : ProtocolException
 {
     /// <summary>Creates the exception from the numbers of usable and required symbols.</summary>
     public NotEnoughSymbolsException(int available, int required)

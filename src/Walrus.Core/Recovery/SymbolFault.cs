@@ -1,7 +1,7 @@
 namespace Walrus.Core.Recovery;
 
 /// <summary>The reason why a recovery symbol was rejected.</summary>
-public enum SymbolFault
+internal enum SymbolFault
 {
     /// <summary>A sliver index is greater than or equal to the number of shards.</summary>
     IndexOutOfRange,

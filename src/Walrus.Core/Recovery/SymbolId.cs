@@ -8,7 +8,7 @@ namespace Walrus.Core.Recovery;
 /// <summary>Identifies the cell of the expanded matrix at which a primary and a secondary sliver intersect.</summary>
 /// <param name="Primary">The row, which is the index of the primary sliver.</param>
 /// <param name="Secondary">The column, which is the index of the secondary sliver.</param>
-public readonly record struct SymbolId(SliverIndex Primary, SliverIndex Secondary) : IBcs<SymbolId>
+internal readonly record struct SymbolId(SliverIndex Primary, SliverIndex Secondary) : IBcs<SymbolId>
 {
     /// <summary>Tries to parse a string such as <c>999-32</c>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out SymbolId id)

@@ -4,7 +4,7 @@ using Walrus.Core.Metadata;
 namespace Walrus.Core.Recovery;
 
 /// <summary>Checks recovery symbols against the metadata of their blob.</summary>
-public static class SymbolVerifier
+internal static class SymbolVerifier
 {
     /// <summary>
     /// Verifies that a symbol belongs to the blob and is part of the sliver to recover, and converts it for decoding. The symbol's proof
@@ -42,7 +42,7 @@ public static class SymbolVerifier
 }
 
 /// <summary>Thrown when a recovery symbol does not belong to its blob or to the sliver to recover.</summary>
-public sealed class InvalidSymbolException : ProtocolException
+internal sealed class InvalidSymbolException : ProtocolException
 {
     /// <summary>Creates the exception with the symbol and the reason.</summary>
     public InvalidSymbolException(SymbolFault fault, SymbolId symbol)

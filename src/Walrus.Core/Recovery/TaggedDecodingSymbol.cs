@@ -9,7 +9,7 @@ namespace Walrus.Core.Recovery;
 /// </summary>
 /// <param name="Axis">The axis of the sliver to recover.</param>
 /// <param name="Symbol">The symbol.</param>
-public sealed record TaggedDecodingSymbol(Axis Axis, DecodingSymbol Symbol) : IBcs<TaggedDecodingSymbol>
+internal sealed record TaggedDecodingSymbol(Axis Axis, DecodingSymbol Symbol) : IBcs<TaggedDecodingSymbol>
 {
     /// <inheritdoc/>
     public void Write(BcsWriter writer)

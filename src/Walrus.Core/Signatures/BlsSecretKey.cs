@@ -8,7 +8,7 @@ namespace Walrus.Core.Signatures;
 /// A storage node's protocol key. Signing runs in constant time with respect to the key, as far as the runtime allows. The implementation
 /// has not been audited.
 /// </summary>
-public sealed class BlsSecretKey
+internal sealed class BlsSecretKey
 {
     /// <summary>Length in bytes.</summary>
     public const int Length = SecretScalar.Length;

@@ -9,7 +9,7 @@ namespace Walrus.Core.Signatures;
 /// A BLS signature or aggregate signature, which is a point of G2 other than infinity. Every instance is known to be on the curve and in
 /// the subgroup. The BCS encoding is 96 bytes without a length prefix.
 /// </summary>
-public sealed class BlsSignature : IEquatable<BlsSignature>, IBcs<BlsSignature>
+internal sealed class BlsSignature : IEquatable<BlsSignature>, IBcs<BlsSignature>
 {
     /// <summary>Length in bytes.</summary>
     public const int Length = PointEncoding.G2Length;

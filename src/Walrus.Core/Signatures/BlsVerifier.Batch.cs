@@ -10,7 +10,7 @@ using Walrus.Core.Signatures.Pairings;
 namespace Walrus.Core.Signatures;
 
 /// <summary>This part of the class implements batch verification, which checks many signatures at once.</summary>
-public static partial class BlsVerifier
+internal static partial class BlsVerifier
 {
     /// <summary>The number of random bytes that <see cref="VerifyBatch"/> requires for each signature.</summary>
     public const int RandomnessPerSignature = 16;

@@ -9,7 +9,7 @@ namespace Walrus.Core.Signatures;
 /// Verifies signatures of the ciphersuite BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_NUL_. A signature S of message m by key K is valid if e(K,
 /// H(m)) = e(generator, S). The implementation has not been audited.
 /// </summary>
-public static partial class BlsVerifier
+internal static partial class BlsVerifier
 {
     private static readonly AffinePoint<Fp> NegatedGenerator = G1.Generator.Negate();
 

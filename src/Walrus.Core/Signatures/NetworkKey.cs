@@ -11,7 +11,7 @@ namespace Walrus.Core.Signatures;
 /// The P-256 key with which a storage node proves its identity in TLS. The public key is recorded on the ledger, and clients accept any
 /// certificate that contains it, regardless of its issuer, host name or validity period.
 /// </summary>
-public sealed class NetworkKey
+internal sealed class NetworkKey
 {
     private const int ScalarLength = 32;
     private const string CurveOid = "1.2.840.10045.3.1.7";

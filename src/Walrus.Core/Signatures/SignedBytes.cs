@@ -4,4 +4,4 @@ namespace Walrus.Core.Signatures;
 /// <param name="Key">The signer's key.</param>
 /// <param name="Message">The bytes that were signed.</param>
 /// <param name="Signature">The signature over the message.</param>
-public readonly record struct SignedBytes(BlsPublicKey Key, ReadOnlyMemory<byte> Message, BlsSignature Signature);
+internal readonly record struct SignedBytes(BlsPublicKey Key, ReadOnlyMemory<byte> Message, BlsSignature Signature);

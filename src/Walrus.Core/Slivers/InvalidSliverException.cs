@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Core.Slivers;
 
 /// <summary>Thrown when a sliver does not match its blob's metadata.</summary>
-public sealed class InvalidSliverException : ProtocolException
+internal sealed class InvalidSliverException : ProtocolException
 {
     /// <summary>Creates the exception with the sliver and the reason.</summary>
     public InvalidSliverException(SliverFault fault, Axis axis, SliverIndex index, BlobId blob)

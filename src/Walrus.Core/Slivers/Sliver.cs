@@ -7,7 +7,7 @@ namespace Walrus.Core.Slivers;
 /// The symbols of one row (a primary sliver) or one column (a secondary sliver) of a blob's message matrix. The untagged wire format,
 /// <c>SliverData</c>, omits the axis, which must be known from the context. The tagged format includes it. This type is immutable.
 /// </summary>
-public sealed class Sliver
+internal sealed class Sliver
 {
     private const int TrailerLength = 2 * sizeof(ushort);
 

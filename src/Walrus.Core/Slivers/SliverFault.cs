@@ -1,7 +1,7 @@
 namespace Walrus.Core.Slivers;
 
 /// <summary>The reason why a sliver was rejected.</summary>
-public enum SliverFault
+internal enum SliverFault
 {
     /// <summary>The sliver is valid.</summary>
     None,

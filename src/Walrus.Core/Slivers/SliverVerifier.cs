@@ -6,7 +6,7 @@ using Walrus.Core.Metadata;
 namespace Walrus.Core.Slivers;
 
 /// <summary>Checks slivers against the metadata of their blob.</summary>
-public static class SliverVerifier
+internal static class SliverVerifier
 {
     /// <summary>Verifies that a sliver belongs to the blob, and throws if it does not.</summary>
     /// <exception cref="InvalidSliverException">The sliver does not match the metadata. The exception gives the reason.</exception>

@@ -2,23 +2,23 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Auditing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard.Auditing;
 
 /// <summary>The result of checking a transcript.</summary>
 /// <param name="Report">The audit's findings, or null if the transcript is invalid.</param>
 /// <param name="Contradiction">The reason why the transcript is invalid.</param>
-public sealed record TranscriptVerdict(ChallengeAuditReport? Report, string? Contradiction);
+internal sealed record TranscriptVerdict(ChallengeAuditReport? Report, string? Contradiction);
 
 /// <summary>
 /// Audits transcripts of storage challenges for viewers, as <c>walrus verify challenge</c> does.
 /// Only one audit runs at a time, because each occupies a core.
 /// </summary>
-public sealed class TranscriptAudits(IServiceProvider process) : IDisposable
+internal sealed class TranscriptAudits(IServiceProvider process) : IDisposable
 {
     private readonly TranscriptKeeper? _keeper = process.GetService<TranscriptKeeper>();
     private readonly LedgerReplica _replica = process.GetRequiredService<LedgerReplica>();

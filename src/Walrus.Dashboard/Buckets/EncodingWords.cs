@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Dashboard.Buckets;
 

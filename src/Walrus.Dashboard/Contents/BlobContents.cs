@@ -7,9 +7,8 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Quilts;
 using Walrus.Core.Slivers;
 using Walrus.Dashboard.Views;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard.Contents;
 
@@ -17,7 +16,7 @@ namespace Walrus.Dashboard.Contents;
 /// Reads and verifies blobs for previews. Reads are bounded: a page shows only the beginning of a blob, and files only from small quilts.
 /// If reads have a price, nothing is read, because viewers do not pay.
 /// </summary>
-public sealed class BlobContents(LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ReadPause pause)
+internal sealed class BlobContents(LedgerReplica replica, ReadingCommittees committees, BlobReader reader, ReadPause pause)
 {
     /// <summary>The maximum number of bytes of text or an image that a page shows.</summary>
     public const int MostShown = 1 << 20;

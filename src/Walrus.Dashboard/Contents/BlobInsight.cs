@@ -4,7 +4,7 @@ using Walrus.Core.Quilts;
 namespace Walrus.Dashboard.Contents;
 
 /// <summary>The preview of a blob.</summary>
-public closed record BlobInsight
+internal closed record BlobInsight
 {
     /// <summary>The blob is text.</summary>
     /// <param name="Beginning">The text, or its beginning.</param>

@@ -3,11 +3,10 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Blobs;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard.Contents;
 
@@ -19,7 +18,7 @@ namespace Walrus.Dashboard.Contents;
 public sealed record NodeSlivers(ObjectId Node, string Name, ImmutableArray<int> Shards, ImmutableArray<int>? Present);
 
 /// <summary>Queries which slivers of a blob the nodes hold. A node that confirms the whole blob is not queried for each sliver.</summary>
-public sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees committees, StorageNodeClients clients, NetworkClock clock)
+internal sealed class SliverSurvey(LedgerReplica replica, ReadingCommittees committees, StorageNodeClients clients, NetworkClock clock)
 {
     private const int QuestionsAtOnce = 4;
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(500);

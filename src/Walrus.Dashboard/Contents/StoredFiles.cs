@@ -10,10 +10,9 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
 using Walrus.Dashboard.Explorer;
 using Walrus.Dashboard.Views;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Queries;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard.Contents;
 
@@ -22,13 +21,13 @@ namespace Walrus.Dashboard.Contents;
 /// <param name="Position">The position of the event that certified the blob.</param>
 /// <param name="Stored">The time of certification, or null if this process no longer retains the event.</param>
 /// <param name="Files">The names of the blob's files. This is empty unless the blob is a readable quilt.</param>
-public sealed record StoredFile(BlobView Blob, ulong Position, DateTimeOffset? Stored, ImmutableArray<string> Files);
+internal sealed record StoredFile(BlobView Blob, ulong Position, DateTimeOffset? Stored, ImmutableArray<string> Files);
 
 /// <summary>A page of blobs. There may be older blobs before the position <c>Next</c>.</summary>
 internal sealed record StoredPage(IReadOnlyList<StoredFile> Files, ulong? Next);
 
 /// <summary>Lists blobs, newest first, and searches them by their names and by the names of their files.</summary>
-public sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts)
+internal sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts)
 {
     private const int MaxRemembered = 2000;
     private const int ChunkSize = 200;

@@ -7,7 +7,7 @@ namespace Walrus.Dashboard.Contents;
 /// <param name="Blob">The id of the stored blob, or null if the upload failed.</param>
 /// <param name="WasKnown">Whether the network already had the blob.</param>
 /// <param name="Trouble">The gateway's error message if the upload failed.</param>
-public sealed record UploadAnswer(BlobId? Blob, bool WasKnown, string? Trouble)
+internal sealed record UploadAnswer(BlobId? Blob, bool WasKnown, string? Trouble)
 {
     /// <summary>The epoch at which the blob expires, or null if the upload failed.</summary>
     public uint? Ends { get; private init; }

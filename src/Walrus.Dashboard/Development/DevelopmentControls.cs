@@ -1,7 +1,7 @@
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
 
 namespace Walrus.Dashboard.Development;
 
@@ -9,7 +9,7 @@ namespace Walrus.Dashboard.Development;
 /// Injects faults into the nodes of a development network and advances its clock, using the same grains as the gateway's development
 /// controls. Each method returns an error message, or null on success.
 /// </summary>
-public sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
+internal sealed class DevelopmentControls(IGrainFactory grains, ClockDriver clock)
 {
     /// <summary>Stops a node.</summary>
     public Task<string?> StopAsync(string node) => TryAsync(() => grains.GetGrain<INodeControlGrain>(node).StopAsync());

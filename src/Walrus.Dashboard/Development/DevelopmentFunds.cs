@@ -1,9 +1,9 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
 
 namespace Walrus.Dashboard.Development;
 

@@ -7,7 +7,7 @@ namespace Walrus.Dashboard.Development;
 /// <param name="Title">A short title for display.</param>
 /// <param name="Meaning">A description of the expected effect.</param>
 /// <param name="HasRate">Whether the fault can be limited to a fraction of the data or requests.</param>
-public sealed record Fault(string Name, string Title, string Meaning, bool HasRate)
+internal sealed record Fault(string Name, string Title, string Meaning, bool HasRate)
 {
     /// <summary>All kinds of fault.</summary>
     public static ImmutableArray<Fault> All { get; } =

@@ -11,7 +11,7 @@ namespace Walrus.Dashboard.Explorer;
 /// <param name="Transactions">The number of transactions that the account has sent.</param>
 /// <param name="Objects">A page of the account's objects, ordered by id.</param>
 /// <param name="After">The cursor for the next page, or null if this is the last page.</param>
-public sealed record AccountRecord(
+internal sealed record AccountRecord(
     Address Address, ulong Balance, ulong Transactions, ImmutableArray<LedgerObject> Objects, ObjectId? After)
 {
     /// <summary>Looks up an account, and returns null if nothing was ever sent to it. Call this under the replica's lock.</summary>

@@ -8,7 +8,7 @@ namespace Walrus.Dashboard.Explorer;
 /// <param name="Transaction">The transaction that submitted the certificate.</param>
 /// <param name="Epoch">The epoch whose committee signed it.</param>
 /// <param name="Signers">The number of nodes that signed it.</param>
-public sealed record BlobCertificate(TransactionRecord Transaction, Epoch Epoch, int Signers)
+internal sealed record BlobCertificate(TransactionRecord Transaction, Epoch Epoch, int Signers)
 {
     /// <summary>Finds a blob's certificate in a transaction. Returns null if there is none.</summary>
     public static BlobCertificate? Find(TransactionRecord transaction, BlobId blob)

@@ -5,7 +5,7 @@ using Walrus.Ledger.Events;
 namespace Walrus.Dashboard.Explorer;
 
 /// <summary>Reconstructs a blob's history from the recent events that the ledger holds in memory.</summary>
-public static class BlobStory
+internal static class BlobStory
 {
     /// <summary>Returns a blob's latest events, oldest first. Call this under the replica's lock.</summary>
     /// <param name="most">The maximum number of events.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Replication.History;
 
 namespace Walrus.Dashboard.Explorer;
 

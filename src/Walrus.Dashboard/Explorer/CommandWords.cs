@@ -7,7 +7,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Dashboard.Explorer;
 
 /// <summary>Describes commands in words, with the sender as the subject.</summary>
-public static class CommandWords
+internal static class CommandWords
 {
     /// <summary>Describes a command. A command without a specific description is shown by its type name.</summary>
     public static Phrase Describe(Command command)

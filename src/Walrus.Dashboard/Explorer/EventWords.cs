@@ -5,7 +5,7 @@ using Walrus.Ledger.Events;
 namespace Walrus.Dashboard.Explorer;
 
 /// <summary>Describes events in words.</summary>
-public static class EventWords
+internal static class EventWords
 {
     /// <summary>Describes an event. An event without a specific description is shown by its type name.</summary>
     public static Phrase Describe(EventBody body)

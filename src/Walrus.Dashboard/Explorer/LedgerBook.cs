@@ -1,13 +1,14 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard.Explorer;
 
 /// <summary>Reads blocks and transactions of any age from the journal, together with the events that this process retains.</summary>
-public sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, LedgerHistory history)
+internal sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, LedgerHistory history)
 {
     private const ulong EventsBack = 50_000;
     private const int Page = 1000;

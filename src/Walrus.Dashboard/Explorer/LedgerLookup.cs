@@ -6,7 +6,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Dashboard.Explorer;
 
 /// <summary>Finds the page for a search term.</summary>
-public static class LedgerLookup
+internal static class LedgerLookup
 {
     /// <summary>Returns the page's URL, or null if the term is not a ledger identifier. Call this under the replica's lock.</summary>
     public static string? Find(LedgerMachine machine, string text)

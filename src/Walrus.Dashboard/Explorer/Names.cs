@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Walrus.Dashboard.Explorer;
 
 /// <summary>Converts the ledger's identifiers to readable text.</summary>
-public static partial class Names
+internal static partial class Names
 {
     /// <summary>Converts a name such as "RevealNonce" to "reveal nonce".</summary>
     public static string Spaced(string name) => Capital().Replace(name, static letter => " " + letter.Value).ToLowerInvariant();

@@ -5,7 +5,7 @@ using Walrus.Ledger.Pools;
 namespace Walrus.Dashboard.Explorer;
 
 /// <summary>Describes ledger objects in words.</summary>
-public static class ObjectWords
+internal static class ObjectWords
 {
     /// <summary>Describes an object. An object without a specific description is shown by its type name.</summary>
     public static Phrase Describe(LedgerObject item) => item switch

@@ -7,7 +7,7 @@ namespace Walrus.Dashboard.Explorer;
 /// <param name="Name">The name of the statistic.</param>
 /// <param name="Then">The value at the past block.</param>
 /// <param name="Now">The current value.</param>
-public sealed record PastFigure(string Name, string Then, string Now)
+internal sealed record PastFigure(string Name, string Then, string Now)
 {
     /// <summary>Compares the network's past and current statistics.</summary>
     public static IReadOnlyList<PastFigure> Compare(LedgerFacts then, LedgerFacts now)

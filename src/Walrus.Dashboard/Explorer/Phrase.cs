@@ -42,7 +42,7 @@ public sealed class Phrase(int literalLength, int formattedCount)
     public void AppendFormatted(ObjectId item) => Name(item, item.ToString());
 
     /// <summary>Appends a command's object argument.</summary>
-    public void AppendFormatted(ObjectArgument item)
+    internal void AppendFormatted(ObjectArgument item)
     {
         if (ObjectId.TryParse(item.ToString(), out ObjectId id))
             AppendFormatted(id);
@@ -51,7 +51,7 @@ public sealed class Phrase(int literalLength, int formattedCount)
     }
 
     /// <summary>Appends a pool, or the bucket that wraps it.</summary>
-    public void AppendFormatted(PoolArgument pool) => AppendFormatted(pool.Target);
+    internal void AppendFormatted(PoolArgument pool) => AppendFormatted(pool.Target);
 
     /// <summary>Returns the sentence as plain text.</summary>
     public override string ToString() => string.Concat(_parts.Select(static part => part.Text));

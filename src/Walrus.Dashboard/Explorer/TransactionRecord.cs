@@ -25,4 +25,4 @@ public sealed record TransactionRecord(
 /// <param name="Header">The block's header.</param>
 /// <param name="Transactions">The block's transactions.</param>
 /// <param name="Others">The events that belong to no transaction. Only the genesis has such events.</param>
-public sealed record BlockRecord(BlockHeader Header, IReadOnlyList<TransactionRecord> Transactions, IReadOnlyList<LedgerEvent> Others);
+internal sealed record BlockRecord(BlockHeader Header, IReadOnlyList<TransactionRecord> Transactions, IReadOnlyList<LedgerEvent> Others);

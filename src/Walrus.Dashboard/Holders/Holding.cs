@@ -1,9 +1,9 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Explorer;
-using Walrus.Grains.Holders;
 using Walrus.Ledger;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Operations.Holders;
 
 namespace Walrus.Dashboard.Holders;
 

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Components;
 using Walrus.Client.Json;
 using Walrus.Dashboard.Views;
-using Walrus.Grains.Holders;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Operations.Holders;
+using Walrus.Runtime.Replication.History;
 
 namespace Walrus.Dashboard.Holders;
 

@@ -11,7 +11,7 @@ namespace Walrus.Dashboard.Http;
 /// Serves the scripts, styles and images that are embedded in this assembly. Their URLs contain a content hash, so browsers can cache them
 /// forever and still load new files after an upgrade.
 /// </summary>
-public static class EmbeddedFiles
+internal static class EmbeddedFiles
 {
     private const string Folder = "assets";
     private const int HashLength = 12;

@@ -10,7 +10,7 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Walrus.Client.Health;
 using Walrus.Client.Http;
 using Walrus.Client.Text;
-using Walrus.Grains.Jobs;
+using Walrus.Runtime.Operations.Jobs;
 
 namespace Walrus.Dashboard.SignIn;
 

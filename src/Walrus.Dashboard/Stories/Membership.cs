@@ -1,8 +1,8 @@
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Health;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Dashboard.Stories;
 

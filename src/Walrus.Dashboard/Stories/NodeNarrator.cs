@@ -2,7 +2,7 @@ using System.Globalization;
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Dashboard.Views;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Dashboard.Stories;
 

@@ -1,6 +1,6 @@
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.History;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Operations.History;
 
 namespace Walrus.Dashboard.Stories;
 
@@ -10,7 +10,7 @@ internal static class OldEpochs
     // A story also looks at the epochs around it, to say why a node left and when it lost its shards.
     private const uint Reach = 3;
 
-    /// <exception cref="Grains.Ledger.EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
+    /// <exception cref="Walrus.Runtime.Replication.History.EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
     public static async Task<EpochHistory> ReadAsync(EpochArchive archive, uint epoch, CancellationToken cancellationToken)
     {
         HistoryWriter writer = new();

@@ -5,7 +5,7 @@ namespace Walrus.Dashboard.Views;
 /// <summary>A column of amounts with one unit: FROST if all amounts of the table are tiny, otherwise WAL.</summary>
 /// <param name="name">The column's heading.</param>
 /// <param name="frost">All amounts in the table, in FROST.</param>
-public sealed class AmountColumn(string name, IEnumerable<ulong> frost)
+internal sealed class AmountColumn(string name, IEnumerable<ulong> frost)
 {
     private readonly bool _isTiny = frost.All(static amount => amount < HumanText.WalThreshold);
 

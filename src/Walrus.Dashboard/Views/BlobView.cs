@@ -28,7 +28,7 @@ public sealed record BlobView(
     public bool IsReadable => Certified is not null;
 
     /// <summary>Looks up a blob, and returns null if the ledger has no record of it. Call this under the replica's lock.</summary>
-    public static BlobView? Find(LedgerMachine machine, BlobId id)
+    internal static BlobView? Find(LedgerMachine machine, BlobId id)
     {
         ArgumentNullException.ThrowIfNull(machine);
         if (machine.FindBlob(id) is not { } info)
@@ -72,7 +72,7 @@ public sealed record BlobView(
                 && (Label.Name is null ? own == Label : own.Name == Label.Name))?.Id;
 
     /// <summary>Returns the most recently certified blobs, newest first. Call this under the replica's lock.</summary>
-    public static ImmutableArray<BlobView> Newest(LedgerMachine machine, int most)
+    internal static ImmutableArray<BlobView> Newest(LedgerMachine machine, int most)
     {
         ArgumentNullException.ThrowIfNull(machine);
         return [.. machine.NewestBlobs(most).Select(id => Find(machine, id)).OfType<BlobView>()];

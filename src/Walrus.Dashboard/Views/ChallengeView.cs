@@ -12,7 +12,7 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Nodes">Each node's result, ordered by name.</param>
 /// <param name="Disputes">The disputes between nodes.</param>
 /// <param name="TranscriptAt">The time when the transcript will be available, or null if that time is unknown or has passed.</param>
-public sealed record ChallengeView(
+internal sealed record ChallengeView(
     uint Epoch, Level Level, string Sentence, ImmutableArray<RoundView> Rounds,
     ImmutableArray<NodeProof> Nodes, DisputeMatrix Disputes, DateTimeOffset? TranscriptAt)
 {

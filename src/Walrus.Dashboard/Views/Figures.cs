@@ -15,7 +15,7 @@ public sealed record Figure(string Name, string Value, string Note, string? Exac
 }
 
 /// <summary>The key figures of the network.</summary>
-public static class Figures
+internal static class Figures
 {
     private const string NoGateway = "no gateway here";
     private const string StoredHelp = "The total size of all certified blobs, as users uploaded them";

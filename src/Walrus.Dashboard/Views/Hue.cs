@@ -6,7 +6,7 @@ namespace Walrus.Dashboard.Views;
 /// Generates any number of colors for shard holders. They range from blue to purple, because red, amber and green mean health. Adjacent
 /// ones differ the most.
 /// </summary>
-public static class Hue
+internal static class Hue
 {
     // With this step, colors of the same lightness are far apart in hue.
     private const double Step = 0.475;

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>Compares names in natural order, so that node-2 sorts before node-10.</summary>
-public sealed partial class NaturalOrder : IComparer<string>
+internal sealed partial class NaturalOrder : IComparer<string>
 {
     private const int Digits = 12;
 

@@ -2,8 +2,8 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Health;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Dashboard.Views;
 

@@ -45,5 +45,5 @@ public sealed class NetworkView(NetworkMoment moment)
     public IReadOnlyList<NodeView> Nodes => _nodes.Value;
 
     /// <summary>Returns an epoch's storage challenge, or null if there is no information about it.</summary>
-    public ChallengeView? ChallengeOf(uint epoch) => _challenges.GetOrAdd(epoch, number => ChallengeView.Of(moment, number));
+    internal ChallengeView? ChallengeOf(uint epoch) => _challenges.GetOrAdd(epoch, number => ChallengeView.Of(moment, number));
 }

@@ -4,7 +4,7 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Name">The column's name in the page's URL.</param>
 /// <param name="Title">The column's heading.</param>
 /// <param name="IsNumber">Whether the column is right-aligned and sorted in descending order.</param>
-public sealed record NodeColumn(string Name, string Title, bool IsNumber)
+internal sealed record NodeColumn(string Name, string Title, bool IsNumber)
 {
     private Func<NodeView, IComparable> Key { get; init; } = static _ => 0;
 

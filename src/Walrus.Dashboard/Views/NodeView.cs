@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Health;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Dashboard.Views;
 

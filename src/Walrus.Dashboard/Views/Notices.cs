@@ -14,7 +14,7 @@ namespace Walrus.Dashboard.Views;
 public sealed record Notice(Level Level, string Text, string Link);
 
 /// <summary>Finds the conditions that need the operator's attention.</summary>
-public static class Notices
+internal static class Notices
 {
     private const double NearlySold = 0.9;
     private const string TransferTimedOut =

@@ -6,7 +6,7 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>Describes governed parameters and changes to them.</summary>
-public static class Rules
+internal static class Rules
 {
     /// <summary>Returns the names and values of the parameters that are in effect.</summary>
     public static IEnumerable<(string Name, string Value)> Of(LedgerFacts ledger)

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Contracts.Slivers;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Contracts;
 
 namespace Walrus.Dashboard.Views;
 

@@ -11,7 +11,7 @@ namespace Walrus.Dashboard.Views;
 /// <param name="Forecast">The forecast effect of the stake.</param>
 /// <param name="Epochs">The number of past epochs that are considered.</param>
 /// <param name="Earned">The FROST that the stake would have earned in those epochs.</param>
-public sealed record StakeOutlook(StakeForecast Forecast, uint Epochs, ulong Earned)
+internal sealed record StakeOutlook(StakeForecast Forecast, uint Epochs, ulong Earned)
 {
     /// <summary>Computes the outlook. Call this under the replica's lock.</summary>
     /// <exception cref="LedgerException">The ledger would reject the stake.</exception>

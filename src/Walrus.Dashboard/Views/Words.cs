@@ -4,7 +4,7 @@ using Walrus.Client.Text;
 namespace Walrus.Dashboard.Views;
 
 /// <summary>Formats values for display.</summary>
-public static class Words
+internal static class Words
 {
     /// <summary>Amounts below this many FROST are shown with full precision.</summary>
     public const ulong SmallestWal = 1_000_000;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Dashboard.Watching;
 

@@ -1,7 +1,8 @@
-using Walrus.Grains.History;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard.Watching;
 
@@ -9,7 +10,7 @@ namespace Walrus.Dashboard.Watching;
 /// Builds the history of epochs, storage challenges and figure changes from the ledger's events. Each call resumes where the last one
 /// stopped. After a long gap it reads only the newest events, so that no page has to wait for the full history.
 /// </summary>
-public sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history, LedgerArchive archive)
+internal sealed class EpochHistorian(LedgerReplica replica, LedgerHistory history, LedgerArchive archive)
 {
     private const ulong EventsBack = 50_000;
     private const int Page = 1000;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Blocks;
@@ -13,6 +12,7 @@ using Walrus.Ledger.Fees;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Queries;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Dashboard.Watching;
 
@@ -114,7 +114,7 @@ public sealed record LedgerFacts
     public string NameOf(ObjectId node) => Nodes.GetValueOrDefault(node)?.Name ?? node.ToString();
 
     /// <summary>Captures the data. Call this under the replica's lock.</summary>
-    public static LedgerFacts Of(LedgerMachine machine)
+    internal static LedgerFacts Of(LedgerMachine machine)
     {
         ArgumentNullException.ThrowIfNull(machine);
         Epoch horizon = ActiveSetRules.Horizon(machine.State);

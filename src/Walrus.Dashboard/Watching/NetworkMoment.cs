@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Dashboard.Watching;
 

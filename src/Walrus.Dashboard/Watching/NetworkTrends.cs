@@ -3,9 +3,9 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard.Watching;
 
@@ -49,7 +49,7 @@ public sealed record TrendPoint(DateTimeOffset Ended, TimeSpan Length, RequestTo
 }
 
 /// <summary>Records the network's activity for the charts, in memory: the last hour in full, and a day at a lower resolution.</summary>
-public sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMeterFactory meters) : BackgroundService
+internal sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMeterFactory meters) : BackgroundService
 {
     /// <summary>The time between two samples.</summary>
     internal static readonly TimeSpan Step = TimeSpan.FromSeconds(5);

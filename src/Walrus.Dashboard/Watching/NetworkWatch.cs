@@ -5,12 +5,12 @@ using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Health;
-using Walrus.Grains.History;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard.Watching;
 
@@ -18,7 +18,7 @@ namespace Walrus.Dashboard.Watching;
 /// Monitors the network for all viewers in this process. It builds views from the state of the ledger and the nodes, and notifies the
 /// viewers at most twice a second. It is idle when there are no viewers.
 /// </summary>
-public sealed partial class NetworkWatch(
+internal sealed partial class NetworkWatch(
     LedgerReplica replica, NetworkClock clock, INodeProbe probe, EpochHistorian historian,
     IMeterFactory meters, ILogger<NetworkWatch> logger, NetworkTrends? trends)
     : IAsyncDisposable

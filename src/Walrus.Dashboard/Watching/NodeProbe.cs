@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Dashboard.Watching;
 
 /// <summary>Probes the health of the storage nodes.</summary>
-public interface INodeProbe
+internal interface INodeProbe
 {
     /// <summary>Probes all members of the committee.</summary>
     Task<ImmutableDictionary<ObjectId, NodeSign>> AskAsync(CancellationToken cancellation);
@@ -21,7 +21,7 @@ public interface INodeProbe
 /// Probes the committee's storage nodes with <c>CommitteeProbe</c>, which is also used for the network's status report. Records each node's
 /// response time, and collects detailed reports from the nodes in this cluster.
 /// </summary>
-public sealed class NodeProbe(
+internal sealed class NodeProbe(
     CommitteeDirectory committees, ClusterNodes nodes, StorageNodeClients clients, IGrainFactory grains, NetworkClock clock) : INodeProbe
 {
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(3);

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.Dashboard.Watching;
 

@@ -1,5 +1,5 @@
 using Walrus.Client.StorageNodes;
-using Walrus.Grains.Contracts.Nodes;
+using Walrus.Runtime.Contracts;
 
 namespace Walrus.Dashboard.Watching;
 

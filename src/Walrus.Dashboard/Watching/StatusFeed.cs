@@ -1,5 +1,5 @@
-using Walrus.Grains.Health;
 using Walrus.Ledger.Errors;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Dashboard.Watching;
 

@@ -41,7 +41,7 @@ internal sealed record TrafficIncrease(
     RequestTotal Reads, RequestTotal Stores, RequestTotal S3, RequestCounts Counts, ImmutableArray<RequestFailure> Failures);
 
 /// <summary>Listens to the metrics of this process's gateway and S3 until it is disposed.</summary>
-public sealed class TrafficMeter : IDisposable
+internal sealed class TrafficMeter : IDisposable
 {
     private const string Reads = "walrus.reads.duration";
     private const string Writes = "walrus.stores.duration";

@@ -5,7 +5,7 @@ using System.Text;
 namespace Walrus.Gateway.Administration;
 
 /// <summary>The secret that grants access to the admin API. Only its hash is stored, so logs and memory dumps do not reveal it.</summary>
-public sealed class AdminToken
+internal sealed class AdminToken
 {
     /// <summary>The minimum length of a token. A shorter token could be guessed.</summary>
     public const int MinLength = 16;

@@ -6,7 +6,7 @@ namespace Walrus.Gateway.Administration;
 /// Tracks whether an operator has taken this gateway out of service. A drained gateway still serves requests, but reports itself as
 /// unhealthy so that load balancers choose another gateway.
 /// </summary>
-public sealed class GatewayDrain : IHealthCheck
+internal sealed class GatewayDrain : IHealthCheck
 {
     private volatile bool _isOn;
 

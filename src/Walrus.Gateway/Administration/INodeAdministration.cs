@@ -1,10 +1,10 @@
 using Walrus.Gateway.Development;
-using Walrus.Grains.Contracts.Nodes;
+using Walrus.Runtime.Contracts;
 
 namespace Walrus.Gateway.Administration;
 
 /// <summary>Administrative operations on the cluster's storage nodes, regardless of which process hosts them.</summary>
-public interface INodeAdministration
+internal interface INodeAdministration
 {
     /// <summary>Lists the nodes, ordered by index.</summary>
     Task<IReadOnlyList<ControlledNode>> ListAsync(CancellationToken cancellation);

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Notifying;
+using Walrus.Runtime.Operations.Notifying;
 
 namespace Walrus.Gateway.Administration;
 

@@ -6,7 +6,7 @@ using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Contracts.Nodes;
+using Walrus.Runtime.Contracts;
 
 namespace Walrus.Gateway.Administration;
 

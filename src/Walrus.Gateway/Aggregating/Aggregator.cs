@@ -9,10 +9,9 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Quilts;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Aggregating;
 

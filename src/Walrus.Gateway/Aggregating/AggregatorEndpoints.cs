@@ -13,7 +13,7 @@ using Walrus.Core.Quilts;
 using Walrus.Core.Recovery;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Payments;
-using Walrus.Grains.Challenges;
+using Walrus.Runtime.Challenges;
 
 namespace Walrus.Gateway.Aggregating;
 

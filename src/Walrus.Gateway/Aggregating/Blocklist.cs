@@ -4,7 +4,7 @@ using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
 using Walrus.Gateway.Websites;
-using Walrus.Grains.Jobs;
+using Walrus.Runtime.Operations.Jobs;
 
 namespace Walrus.Gateway.Aggregating;
 
@@ -16,7 +16,7 @@ namespace Walrus.Gateway.Aggregating;
 /// An entry blocks only what it names. A site can point to anyone's collection, and a root can list anyone's blobs, so following
 /// these references would let a blocked publisher take down the content of others.
 /// </remarks>
-public sealed partial class Blocklist
+internal sealed partial class Blocklist
 {
     private readonly string _path;
     private readonly SiteHosts _hosts;

@@ -1,7 +1,7 @@
 namespace Walrus.Gateway.Authentication;
 
 /// <summary>The signature algorithms for upload tokens, named as in RFC 7518.</summary>
-public enum TokenAlgorithm
+internal enum TokenAlgorithm
 {
     /// <summary>HMAC with SHA-256.</summary>
     HS256,

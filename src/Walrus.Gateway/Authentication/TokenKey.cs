@@ -7,7 +7,7 @@ namespace Walrus.Gateway.Authentication;
 /// <summary>
 /// Verifies token signatures with the algorithm that the operator configured. A token cannot select a different algorithm.
 /// </summary>
-public sealed class TokenKey
+internal sealed class TokenKey
 {
     private const string HexPrefix = "0x";
 

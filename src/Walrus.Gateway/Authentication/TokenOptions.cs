@@ -1,7 +1,7 @@
 namespace Walrus.Gateway.Authentication;
 
 /// <summary>Options for validating the tokens that authorize uploads through a publisher.</summary>
-public sealed record TokenOptions
+internal sealed record TokenOptions
 {
     /// <summary>The key that verifies signatures, or null to skip verification because a proxy in front of the gateway does it.</summary>
     public TokenKey? Key { get; init; }

@@ -10,11 +10,10 @@ using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Blobs.Storing;
 using Walrus.Gateway.Collections;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Blobs;
 

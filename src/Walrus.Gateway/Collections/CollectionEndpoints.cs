@@ -10,8 +10,8 @@ using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Payments;
 using Walrus.Gateway.Websites;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Publishing;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Collections;
 

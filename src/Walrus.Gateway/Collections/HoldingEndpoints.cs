@@ -5,12 +5,12 @@ using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.LedgerApi;
 using Walrus.Gateway.Websites;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Collections;
 

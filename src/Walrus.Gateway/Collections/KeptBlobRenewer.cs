@@ -2,10 +2,10 @@ using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Blobs.Renewing;
-using Walrus.Grains.Jobs;
 using Walrus.Ledger;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
+using Walrus.Runtime.Operations.Jobs;
 
 namespace Walrus.Gateway.Collections;
 

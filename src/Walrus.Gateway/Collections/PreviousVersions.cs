@@ -2,8 +2,8 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Collections;
 using Walrus.Gateway.Websites;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Publishing;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Collections;
 

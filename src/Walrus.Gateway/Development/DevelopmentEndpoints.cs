@@ -7,11 +7,12 @@ using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Gateway.Development;

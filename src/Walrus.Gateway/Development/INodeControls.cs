@@ -1,9 +1,9 @@
-using Walrus.Grains.Contracts.Nodes;
+using Walrus.Runtime.Contracts;
 
 namespace Walrus.Gateway.Development;
 
 /// <summary>The operations that the development controls perform on the cluster's storage nodes.</summary>
-public interface INodeControls
+internal interface INodeControls
 {
     /// <summary>Lists the nodes, ordered by index.</summary>
     Task<IReadOnlyList<ControlledNode>> ListAsync(CancellationToken cancellation);
@@ -34,7 +34,7 @@ public interface INodeControls
 /// <param name="Shards">The node's shards in the current committee.</param>
 /// <param name="Status">The node's status as defined in HTTP API 7.7, or null if it is stopped.</param>
 /// <param name="Backlog">The number of certified blobs for which the node is missing data, or null if it is stopped.</param>
-public sealed record ControlledNode(
+internal sealed record ControlledNode(
     int Index, string NodeId, string Name, Uri Url, string State, IReadOnlyList<int> Shards, string? Status, int? Backlog)
 {
     /// <summary>The progress of the node's scrub, or null if the node is stopped.</summary>

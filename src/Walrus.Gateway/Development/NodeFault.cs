@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Walrus.Gateway.Development;
 
 /// <summary>The kinds of fault that can be injected into a storage node.</summary>
-public enum NodeFaultKind
+internal enum NodeFaultKind
 {
     /// <summary>Clears any ongoing fault. Lost data remains missing until the node recovers it.</summary>
     None,
@@ -40,7 +40,7 @@ public enum NodeFaultKind
 /// <param name="Kind">The kind of fault.</param>
 /// <param name="Rate">The probability of the fault, from 0 to 1.</param>
 /// <param name="Seed">The random seed. The same seed produces the same faults for the same requests.</param>
-public sealed record NodeFault(NodeFaultKind Kind, double Rate = 1, int Seed = 0)
+internal sealed record NodeFault(NodeFaultKind Kind, double Rate = 1, int Seed = 0)
 {
     private static readonly Dictionary<string, NodeFaultKind> Kinds = new()
     {

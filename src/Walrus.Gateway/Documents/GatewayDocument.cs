@@ -1,13 +1,12 @@
 using System.Text.Json.Nodes;
 using Walrus.Client.Auditing;
 using Walrus.Client.Json;
-using Walrus.OpenApi;
-using Walrus.OpenApi.Pages;
+using Walrus.Runtime.Http.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 
 /// <summary>The gateway's API document. Tests check it against the mapped routes, and validate all responses against it.</summary>
-public static class GatewayDocument
+internal static class GatewayDocument
 {
     private const string Description = "Publisher, aggregator, upload relay and ledger API of a gateway. "
         + "Errors carry one JSON envelope; those raised before a handler runs are plain text. "

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Walrus.OpenApi;
+using Walrus.Runtime.Http.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 

@@ -11,7 +11,7 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
-using Walrus.OpenApi;
+using Walrus.Runtime.Http.OpenApi;
 
 namespace Walrus.Gateway.Documents;
 

@@ -9,10 +9,10 @@ using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Collections;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.LedgerApi;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Evm;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Evm;
 

@@ -7,12 +7,12 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.LedgerApi;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Evm;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Evm;
 

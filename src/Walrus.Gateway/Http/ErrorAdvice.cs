@@ -8,7 +8,7 @@ namespace Walrus.Gateway.Http;
 /// Middleware that post-processes error responses. Errors are never cached, because missing content may appear a moment later. A request
 /// that matches no route gets a one-line explanation with the correct call. Clients can read the error even while still sending a body.
 /// </summary>
-public static class ErrorAdvice
+internal static class ErrorAdvice
 {
     private const string ApiPage = "/v1/api";
 

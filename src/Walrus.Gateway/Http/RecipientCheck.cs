@@ -1,6 +1,6 @@
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Http;
 

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace Walrus.Gateway.Http;
 
 /// <summary>Middleware that adds <c>Retry-After</c> to every 429 and 503 response.</summary>
-public static class RetryAdvice
+internal static class RetryAdvice
 {
     /// <summary>Adds <c>Retry-After</c> unless a handler has already set it. Call this before the routes are mapped.</summary>
     public static IApplicationBuilder UseRetryAdvice(this IApplicationBuilder app, TimeSpan pause)

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication;
 
 namespace Walrus.Gateway.Http;
 

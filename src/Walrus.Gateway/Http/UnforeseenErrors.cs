@@ -3,13 +3,14 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Http;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Http;
 
 /// <summary>Middleware that logs unhandled exceptions in full and returns an error response without internal details.</summary>
-public static partial class UnforeseenErrors
+internal static partial class UnforeseenErrors
 {
     /// <summary>Handles every exception that escapes a handler. Call this before the routes are mapped.</summary>
     public static IApplicationBuilder UseUnforeseenErrors(this IApplicationBuilder app)

@@ -6,9 +6,10 @@ using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.LedgerApi;
 

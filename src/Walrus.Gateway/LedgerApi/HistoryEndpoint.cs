@@ -3,9 +3,9 @@ using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Health;
-using Walrus.Grains.History;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Replication.History;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Gateway.LedgerApi;

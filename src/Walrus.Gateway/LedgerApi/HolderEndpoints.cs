@@ -4,8 +4,8 @@ using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Holders;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Operations.Holders;
+using Walrus.Runtime.Replication.History;
 
 namespace Walrus.Gateway.LedgerApi;
 

@@ -8,14 +8,16 @@ using Walrus.Client.Http;
 using Walrus.Core.Bcs;
 using Walrus.Gateway.Evm;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.LedgerApi;
 

@@ -5,11 +5,11 @@ using Walrus.Client.Json;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Proofs;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.LedgerApi;
 

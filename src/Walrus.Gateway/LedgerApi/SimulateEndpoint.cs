@@ -6,10 +6,10 @@ using Walrus.Client.Http;
 using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.LedgerApi;
 

@@ -9,11 +9,13 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Joining;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.LedgerApi;
 

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Challenges;
+using Walrus.Runtime.Challenges;
 
 namespace Walrus.Gateway.LedgerApi;
 

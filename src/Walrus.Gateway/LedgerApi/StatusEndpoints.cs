@@ -2,15 +2,15 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Health;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Releases;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Gateway.LedgerApi;

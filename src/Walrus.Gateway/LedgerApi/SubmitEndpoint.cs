@@ -6,11 +6,13 @@ using Walrus.Client.Http;
 using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.LedgerApi;
 

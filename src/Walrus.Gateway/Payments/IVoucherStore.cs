@@ -5,7 +5,7 @@ namespace Walrus.Gateway.Payments;
 /// <summary>
 /// Stores each reader's latest voucher, so that unsettled vouchers survive a crash. Calls for different readers may run concurrently.
 /// </summary>
-public interface IVoucherStore
+internal interface IVoucherStore
 {
     /// <summary>Loads all stored vouchers.</summary>
     ValueTask<IReadOnlyList<StoredVoucher>> LoadAsync(CancellationToken cancellation);
@@ -18,7 +18,7 @@ public interface IVoucherStore
 }
 
 /// <summary>An in-memory voucher store, for networks that do not persist data.</summary>
-public sealed class MemoryVoucherStore : IVoucherStore
+internal sealed class MemoryVoucherStore : IVoucherStore
 {
     private readonly System.Collections.Concurrent.ConcurrentDictionary<Address, StoredVoucher> _vouchers = new();
 

@@ -7,7 +7,7 @@ namespace Walrus.Gateway.Payments;
 /// Stores vouchers on disk, in one file per reader. A file is replaced atomically by writing a new file, flushing it and renaming it, so a
 /// crash cannot corrupt it. A file that is damaged anyway is ignored, and its unsettled payment is lost.
 /// </summary>
-public sealed class LocalVoucherStore : IVoucherStore
+internal sealed class LocalVoucherStore : IVoucherStore
 {
     private const string Extension = ".voucher";
     private const string NewExtension = ".new";

@@ -1,12 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Operations.Jobs;
 
 namespace Walrus.Gateway.Payments;
 
 /// <summary>Registers the services that let a gateway charge for reads.</summary>
-public static class ReadPaymentServices
+internal static class ReadPaymentServices
 {
     /// <summary>
     /// Adds read payments, which are paid to the gateway's account (<see cref="GatewayOptions"/>). Call this before adding the gateway's

@@ -4,12 +4,12 @@ using Microsoft.Net.Http.Headers;
 using Walrus.Client.Http;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Reads;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Payments;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Reads;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Payments;
 

@@ -1,7 +1,7 @@
 namespace Walrus.Gateway.Payments;
 
 /// <summary>Options that control when a gateway settles its readers' vouchers.</summary>
-public sealed record SettlementOptions
+internal sealed record SettlementOptions
 {
     /// <summary>The maximum number of unpaid, unencoded bytes across all readers. This limits how much the gateway can lose.</summary>
     public ulong BatchBytes { get; init; } = 256UL << 20;

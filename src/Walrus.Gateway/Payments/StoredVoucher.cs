@@ -8,7 +8,7 @@ namespace Walrus.Gateway.Payments;
 /// <param name="Latest">The last voucher that was accepted.</param>
 /// <param name="DeliveredBytes">The number of unencoded bytes delivered or reserved since the channel was opened.</param>
 /// <param name="Served">The unsettled bytes that each node has served, ordered by node id.</param>
-public sealed record StoredVoucher(SignedVoucher Latest, ulong DeliveredBytes, ImmutableArray<ServedBytes> Served) : IBcs<StoredVoucher>
+internal sealed record StoredVoucher(SignedVoucher Latest, ulong DeliveredBytes, ImmutableArray<ServedBytes> Served) : IBcs<StoredVoucher>
 {
     /// <inheritdoc/>
     public bool Equals(StoredVoucher? other) => other is not null

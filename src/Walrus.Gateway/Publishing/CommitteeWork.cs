@@ -2,8 +2,9 @@ using Walrus.Client.Committees;
 using Walrus.Client.Http;
 using Walrus.Client.Writing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Errors;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Publishing;
 

@@ -12,10 +12,12 @@ using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
 using Walrus.Grains.Blobs;
-using Walrus.Grains.Contracts.Blobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
 using Walrus.Ledger.Accounts;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Publishing;
 

@@ -7,9 +7,9 @@ using Walrus.Client.Writing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Blobs;
-using Walrus.Grains.Contracts.Blobs;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Publishing;
 

@@ -5,8 +5,9 @@ using Walrus.Client.Http;
 using Walrus.Client.Writing;
 using Walrus.Core.Quilts;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Errors;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Pool;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Publishing;

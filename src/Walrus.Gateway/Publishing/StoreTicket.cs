@@ -6,9 +6,10 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Blobs;
-using Walrus.Grains.Contracts.Blobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Publishing;
 

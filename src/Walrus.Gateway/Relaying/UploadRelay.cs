@@ -7,7 +7,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Relaying;
 

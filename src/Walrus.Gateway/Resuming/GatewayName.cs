@@ -4,10 +4,10 @@ using System.Text;
 namespace Walrus.Gateway.Resuming;
 
 /// <summary>Returns the URL of the cluster's gateway with the given name, or null if that gateway is down.</summary>
-public delegate Uri? FindGateway(string name);
+internal delegate Uri? FindGateway(string name);
 
 /// <summary>A gateway's name within its cluster. Upload ids start with this name, so that other gateways can locate the upload.</summary>
-public static class GatewayName
+internal static class GatewayName
 {
     internal const int Length = 8;
 

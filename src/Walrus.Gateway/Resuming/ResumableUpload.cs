@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Win32.SafeHandles;
 using Walrus.Core.Encoding;
 using Walrus.Core.Files;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Gateway.Resuming;

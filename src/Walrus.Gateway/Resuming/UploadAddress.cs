@@ -7,7 +7,7 @@ namespace Walrus.Gateway.Resuming;
 /// The address for the remaining parts of an upload. <c>Location</c> is only a query string, relative to the first request's URL. It
 /// therefore works under any path prefix that a proxy adds, and when a script appends it to the gateway's address.
 /// </summary>
-public static class UploadAddress
+internal static class UploadAddress
 {
     internal const string Path = "/v1/uploads/";
     private const string Parameter = "upload";

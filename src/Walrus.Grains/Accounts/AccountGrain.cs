@@ -1,9 +1,10 @@
 using Orleans.Placement;
-using Walrus.Grains.Contracts.Accounts;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Grains.Accounts;
 
 /// <summary>
 /// Holds an account's nonce leases in memory. The grain activates on its first caller's silo, so an account that only one process uses

@@ -1,9 +1,10 @@
 using Orleans.Placement;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Blobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Grains.Blobs;
 

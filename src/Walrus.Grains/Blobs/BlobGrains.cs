@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Runtime.GrainDirectory;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Blobs;
+using Walrus.Runtime.Contracts;
 
 namespace Walrus.Grains.Blobs;
 

@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Grains.Blobs;
 
 /// <summary>The part of <see cref="BlobGrain"/> that guides the leading store. The grain of release 1.2 does not implement it.</summary>
-[Alias("walrus.blob-steps")]
+[Alias("walrus.blob-steps"), GrainInterfaceType("walrus.blob-steps")]
 internal interface IBlobStepsGrain : IGrainWithStringKey
 {
     /// <summary>Decides the next step of a store. The call changes nothing, so it can be repeated.</summary>

@@ -1,12 +1,12 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Blobs;
 using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
 
 namespace Walrus.Grains.Blobs;
 

@@ -1,5 +1,5 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Blobs;
+using Walrus.Runtime.Contracts;
 
 namespace Walrus.Grains.Blobs;
 

@@ -1,10 +1,11 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Checkpoints;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
 
 namespace Walrus.Grains.Checkpoints;

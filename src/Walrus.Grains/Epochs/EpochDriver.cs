@@ -1,8 +1,8 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Epochs;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Grains.Epochs;
 

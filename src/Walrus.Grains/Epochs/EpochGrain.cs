@@ -3,15 +3,16 @@ using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Placement;
 using Walrus.Client.Watching;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Contracts.Epochs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Grains.Epochs;
 
@@ -19,7 +20,7 @@ namespace Walrus.Grains.Epochs;
 /// The epoch grain's method for the storage challenge. It is separate because adding methods to <see cref="IEpochGrain"/> would break
 /// programs that implement it.
 /// </summary>
-[Alias("walrus.challenge-rounds")]
+[Alias("walrus.challenge-rounds"), GrainInterfaceType("walrus.challenge-rounds")]
 internal interface IChallengeRounds : IGrainWithIntegerKey
 {
     /// <summary>Opens a pending round with its element of the hash chain. Returns false if the round is still pending afterwards.</summary>

@@ -1,7 +1,7 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.Grains.Epochs;
 

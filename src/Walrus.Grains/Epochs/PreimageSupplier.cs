@@ -1,14 +1,15 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Grains.Epochs;
 

@@ -2,7 +2,8 @@ using System.Text.Json;
 using Orleans.Placement;
 using Orleans.Runtime.Placement;
 using Walrus.Client.Json;
-using Walrus.Grains.Placement;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Placement;
 
 namespace Walrus.Grains.Health;
 

@@ -1,5 +1,6 @@
 using Orleans.Placement;
-using Walrus.Grains.Placement;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Placement;
 
 namespace Walrus.Grains.Health;
 

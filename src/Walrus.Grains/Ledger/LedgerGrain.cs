@@ -2,9 +2,13 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Orleans.Placement;
 using Walrus.Client.Watching;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Grains.Ledger;

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Hosting;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Grains.Ledger;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using Walrus.Core;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Stores;
+using Walrus.Runtime.Replication.History;
 using Walrus.Storage;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;

@@ -1,17 +1,17 @@
-using Walrus.Client.Founding;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
 using Walrus.Core.Bcs;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Start;
 using Walrus.Hosting.Stores;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Replication;
 using Walrus.S3.Catalog;
-using Walrus.Storage.Clusters;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Clusters;
 
 namespace Walrus.Hosting.Backups;
 

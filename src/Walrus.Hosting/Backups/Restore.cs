@@ -1,21 +1,21 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Walrus.Client.Files;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Start;
 using Walrus.Hosting.Stores;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Replication;
 using Walrus.S3.Catalog;
 using Walrus.Storage;
-using Walrus.Storage.Clusters;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Clusters;
 
 namespace Walrus.Hosting.Backups;
 

@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.Node.Expiry;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage;
-using Walrus.Storage.Slivers.Bundles;
+using Walrus.Storage.Azure.Slivers.Bundles;
 
 namespace Walrus.Hosting.Cloud;
 

@@ -1,9 +1,9 @@
 using Azure.Core;
 using Azure.Identity;
 using Npgsql;
-using Walrus.Grains.Jobs;
 using Walrus.Hosting.Options;
-using Walrus.Storage;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Storage.Postgres;
 
 namespace Walrus.Hosting.Cloud;
 

@@ -1,7 +1,7 @@
 using Azure;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
-using Walrus.Storage;
+using Walrus.Storage.Azure;
 
 namespace Walrus.Hosting.Cloud;
 

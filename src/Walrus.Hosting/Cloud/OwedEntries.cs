@@ -1,10 +1,10 @@
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes.Shards;
 using Walrus.Node.Expiry;
-using Walrus.Storage.Slivers.Bundles;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Storage.Azure.Slivers.Bundles;
 
 namespace Walrus.Hosting.Cloud;
 

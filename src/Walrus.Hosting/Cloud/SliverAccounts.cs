@@ -1,9 +1,10 @@
 using Azure.Storage.Blobs;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
+using Walrus.Storage.Azure.Slivers;
+using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Slivers;
-using Walrus.Storage.Slivers.Bundles;
 
 namespace Walrus.Hosting.Cloud;
 

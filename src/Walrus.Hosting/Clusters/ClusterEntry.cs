@@ -1,15 +1,15 @@
 using System.Net;
 using System.Text;
-using Walrus.Client.Founding;
 using Walrus.Core.Files;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Stores;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
-using Walrus.Storage.Clusters;
+using Walrus.Runtime.Replication;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Clusters;
 
 namespace Walrus.Hosting.Clusters;
 

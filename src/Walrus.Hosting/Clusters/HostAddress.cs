@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Walrus.Storage;
+using Walrus.Storage.Postgres;
 
 namespace Walrus.Hosting.Clusters;
 

@@ -10,22 +10,21 @@ using Walrus.Client.Health;
 using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Http;
+using Walrus.Gateway.Keeper;
 using Walrus.Gateway.Websites;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Parts;
-using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
-using Walrus.Keeper;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting.Dashboard;
 
 /// <summary>Hosts the dashboard as a separate web application inside the process.</summary>
-public sealed class DashboardHost(IServiceProvider services, DashboardParts parts) : IHostedService, IAsyncDisposable
+internal sealed class DashboardHost(IServiceProvider services, DashboardParts parts) : IHostedService, IAsyncDisposable
 {
     private const long MaxBodySize = 1 << 20;
 

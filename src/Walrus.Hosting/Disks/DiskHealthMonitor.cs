@@ -1,9 +1,9 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
 using Walrus.Hosting.Hardware;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Hosting.Disks;

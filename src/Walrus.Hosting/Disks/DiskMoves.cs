@@ -1,7 +1,8 @@
 using Walrus.Client.Text;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Nodes;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 

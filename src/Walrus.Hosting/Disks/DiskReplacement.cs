@@ -1,7 +1,7 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Hosting.Disks;
 

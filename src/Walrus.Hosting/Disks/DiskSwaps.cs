@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Jobs;
 using Walrus.Hosting.Options;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
 using Walrus.Hosting.Hardware;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.S3.Protocol.Endpoints;
 
 namespace Walrus.Hosting.Disks;

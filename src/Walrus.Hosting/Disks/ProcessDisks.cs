@@ -8,6 +8,7 @@ using Walrus.Storage;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
 namespace Walrus.Hosting.Disks;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Walrus.Gateway.Documents;
 using Walrus.Node.Documents;
-using Walrus.OpenApi;
+using Walrus.Runtime.Http.OpenApi;
 
 namespace Walrus.Hosting.Documents;
 

@@ -1,5 +1,5 @@
-using Walrus.Grains.History;
-using Walrus.Grains.Outlook;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Outlook;
 
 namespace Walrus.Hosting.Files;
 

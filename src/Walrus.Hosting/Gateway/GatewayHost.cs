@@ -10,25 +10,25 @@ using Walrus.Client.Health;
 using Walrus.Gateway;
 using Walrus.Gateway.Http;
 using Walrus.Gateway.Resuming;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting.Gateway;
 
 /// <summary>Configures the gateway's web server to listen on a socket or in memory.</summary>
-public interface IGatewayListener
+internal interface IGatewayListener
 {
     /// <summary>Sets up the web server before it is built.</summary>
     void Configure(IWebHostBuilder web);
 }
 
 /// <summary>Configures the gateway to listen on a socket.</summary>
-public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListener
+internal sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListener
 {
     // This limit is far above the size of ledger API requests. Uploads have a separate limit.
     private const long OtherBodies = 1 << 20;
@@ -61,7 +61,7 @@ public sealed class SocketGatewayListener(IPEndPoint endpoint) : IGatewayListene
 }
 
 /// <summary>Hosts the gateway's HTTP API as a separate web application inside the process.</summary>
-public sealed class GatewayHost(IServiceProvider services, IGatewayListener listener) : IHostedService, IAsyncDisposable
+internal sealed class GatewayHost(IServiceProvider services, IGatewayListener listener) : IHostedService, IAsyncDisposable
 {
     private WebApplication? _application;
 

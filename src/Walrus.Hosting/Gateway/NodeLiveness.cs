@@ -2,10 +2,10 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using Walrus.Client.Watching;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Errors;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.Hosting.Gateway;
 

@@ -3,8 +3,8 @@ using Npgsql;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Payments;
-using Walrus.Storage;
-using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres;
+using Walrus.Storage.Postgres.Journals;
 
 namespace Walrus.Hosting.Gateway;
 

@@ -1,6 +1,6 @@
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Health;
 

@@ -3,10 +3,10 @@ using Walrus.Client.Health;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Outlook;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Health;
 

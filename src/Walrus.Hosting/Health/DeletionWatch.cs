@@ -1,4 +1,4 @@
-using Walrus.Grains.Jobs;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.S3.Catalog;
 using Walrus.Storage.Journals;
 

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
 using Walrus.Core.Bcs;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Hosting.Nodes;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Journals;

@@ -4,16 +4,17 @@ using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Text;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Nodes;
 using Walrus.Ledger;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Health;
 

@@ -3,12 +3,12 @@ using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Disks;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Health;
 

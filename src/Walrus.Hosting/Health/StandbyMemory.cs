@@ -1,7 +1,7 @@
 using Walrus.Client.Json;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
-using Walrus.Storage;
+using Walrus.Storage.Postgres;
 
 namespace Walrus.Hosting.Health;
 

@@ -3,14 +3,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 using Walrus.Client.Health;
 using Walrus.Client.Json;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3;
 using Walrus.S3.Catalog;
-using Walrus.Storage;
+using Walrus.Storage.Postgres;
 
 namespace Walrus.Hosting.Health;
 

@@ -1,19 +1,20 @@
 using Walrus.Client.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Nodes;
 

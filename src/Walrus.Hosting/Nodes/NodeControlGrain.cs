@@ -2,12 +2,13 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Placement;
+using Walrus.Node.Challenges;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Nodes;
 

@@ -1,10 +1,11 @@
 using Walrus.Client.Committees;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Placement;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Nodes;
 

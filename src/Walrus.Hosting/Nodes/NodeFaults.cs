@@ -3,7 +3,7 @@ using Walrus.Client.Http;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Hosting.Nodes;

@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Hosting.Nodes;
 

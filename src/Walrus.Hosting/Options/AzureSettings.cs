@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Walrus.Hosting.Silos;
 
 namespace Walrus.Hosting.Options;
 

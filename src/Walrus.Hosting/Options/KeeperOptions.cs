@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Evm.Sending;
-using Walrus.Keeper;
+using Walrus.Gateway.Keeper;
 
 namespace Walrus.Hosting.Options;
 

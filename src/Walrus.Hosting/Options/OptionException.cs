@@ -1,7 +1,7 @@
 namespace Walrus.Hosting.Options;
 
 /// <summary>Thrown when an option has an unusable value. The server prints the one-line message and exits with code 2.</summary>
-public sealed class OptionException : Exception
+internal sealed class OptionException : Exception
 {
     /// <summary>Creates the exception with the message to print.</summary>
     public OptionException(string message) : base(message) { }

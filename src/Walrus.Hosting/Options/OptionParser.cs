@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.Extensions.Configuration;
-using Walrus.Client.Founding;
 using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Aggregating;
@@ -9,9 +8,10 @@ using Walrus.Gateway.Http;
 using Walrus.Gateway.Websites;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Hardware;
-using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Silos;
+using Walrus.Ledger.Founding;
 using Walrus.Node;
+using Walrus.Node.Healing;
 using Walrus.Node.Pending;
 using Walrus.S3;
 using Walrus.S3.Model;

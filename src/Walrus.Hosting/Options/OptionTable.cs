@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using System.Net;
-using Walrus.Client.Founding;
 using Walrus.Client.S3;
 using Walrus.Core.Parameters;
 using Walrus.Dashboard.SignIn;
@@ -9,12 +8,13 @@ using Walrus.Evm.Sending;
 using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Http;
+using Walrus.Gateway.Keeper;
 using Walrus.Gateway.Payments;
 using Walrus.Gateway.Websites;
-using Walrus.Grains.Ledger;
-using Walrus.Hosting.Nodes;
-using Walrus.Keeper;
+using Walrus.Ledger.Founding;
 using Walrus.Node;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Accounts;
 using Walrus.S3;
 using Walrus.S3.Model;
 using static Walrus.Hosting.Options.ValueFormats;
@@ -40,7 +40,7 @@ internal static class OptionTable
         "ASCII without spaces, commas and slashes", static text => !text.Any(static letter => letter is <= ' ' or > '~' or '/' or ','));
 
     private static readonly ValueFormat<ClusterSecret?> Secret =
-        new(Client.Founding.ClusterSecret.Expected, Client.Founding.ClusterSecret.TryParse) { IsSecret = true };
+        new(Walrus.Ledger.Founding.ClusterSecret.Expected, Walrus.Ledger.Founding.ClusterSecret.TryParse) { IsSecret = true };
 
     private static readonly ValueFormat<string?> SignInSecret = (Text with { IsSecret = true }).Where(
         $"one line of at least {SignInOptions.MinSecretLength} characters",

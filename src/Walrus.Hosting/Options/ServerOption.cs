@@ -9,7 +9,7 @@ namespace Walrus.Hosting.Options;
 /// </param>
 /// <param name="Default">The default value as shown by <c>--help</c>.</param>
 /// <param name="Meaning">A one-line description.</param>
-public sealed record ServerOption(string Name, string Default, string Meaning)
+internal sealed record ServerOption(string Name, string Default, string Meaning)
 {
     /// <summary>The configuration key.</summary>
     public string Key => "Walrus:" + string.Concat(Name.Split('-').Select(static word => char.ToUpperInvariant(word[0]) + word[1..]));

@@ -1,24 +1,24 @@
 using System.Net;
 using Microsoft.Extensions.Configuration;
-using Walrus.Client.Founding;
 using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
-using Walrus.Grains.Ledger;
+using Walrus.Gateway.Keeper;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Hardware;
-using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
-using Walrus.Keeper;
+using Walrus.Ledger.Founding;
 using Walrus.Node;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Accounts;
 using Walrus.S3;
 
 namespace Walrus.Hosting.Options;
 
 /// <summary>The roles that a server process can run.</summary>
 [Flags]
-public enum ServerRoles
+internal enum ServerRoles
 {
     /// <summary>Hosts storage nodes.</summary>
     Node = 1,
@@ -37,7 +37,7 @@ public enum ServerRoles
 }
 
 /// <summary>The kind of storage that holds the journal or the slivers.</summary>
-public enum StorageKind
+internal enum StorageKind
 {
     /// <summary>On this machine's disk, under the data folder.</summary>
     Local,
@@ -53,7 +53,7 @@ public enum StorageKind
 }
 
 /// <summary>The validated server options. Network-wide settings (shards, epoch) are fixed by the first start on a data folder.</summary>
-public sealed record ServerOptions
+internal sealed record ServerOptions
 {
     /// <summary>The default port of the dashboard.</summary>
     public const int DefaultDashboardPort = 31416;

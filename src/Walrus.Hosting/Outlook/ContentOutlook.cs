@@ -1,9 +1,9 @@
 using Walrus.Client.Storing;
 using Walrus.Client.Text;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
 using Walrus.Ledger;
 using Walrus.Ledger.Publishing;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Outlook;
 

@@ -1,7 +1,7 @@
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
 using Walrus.Hosting.Hardware;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Outlook;

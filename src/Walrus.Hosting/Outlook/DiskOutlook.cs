@@ -1,9 +1,9 @@
 using Walrus.Client.Text;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Hardware;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Maintenance;
 using Walrus.Storage.Devices;
 

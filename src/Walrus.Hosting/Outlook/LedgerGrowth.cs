@@ -1,6 +1,6 @@
 using Walrus.Client.Text;
-using Walrus.Grains.Outlook;
 using Walrus.Ledger;
+using Walrus.Runtime.Operations.Outlook;
 
 namespace Walrus.Hosting.Outlook;
 

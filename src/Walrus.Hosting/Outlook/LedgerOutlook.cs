@@ -1,10 +1,10 @@
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
 using Walrus.Ledger;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Outlook;
 

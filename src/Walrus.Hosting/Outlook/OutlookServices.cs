@@ -1,16 +1,16 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Stores;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Protocol.Endpoints;
 

@@ -1,7 +1,7 @@
 using Walrus.Client.Text;
 using Walrus.Gateway.Blobs.Renewing;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Outlook;
 

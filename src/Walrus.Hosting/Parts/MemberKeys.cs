@@ -1,8 +1,8 @@
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Hosting.Parts;

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting.Parts;

@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
-using Walrus.Client.Founding;
 using Walrus.Core.Buffers;
 using Walrus.Core.Files;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
@@ -12,6 +10,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;

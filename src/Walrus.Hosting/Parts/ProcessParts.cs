@@ -2,31 +2,31 @@ using System.Net;
 using Walrus.Dashboard;
 using Walrus.Gateway;
 using Walrus.Gateway.Administration;
+using Walrus.Gateway.Keeper;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Disks;
-using Walrus.Hosting.Nodes;
-using Walrus.Hosting.Parts;
 using Walrus.Hosting.Transport;
-using Walrus.Keeper;
 using Walrus.Ledger.Accounts;
 using Walrus.Node;
+using Walrus.Node.Healing;
 using Walrus.Node.Pending;
+using Walrus.Runtime.Consensus;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Following;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Hosting.Process;
+namespace Walrus.Hosting.Parts;
 
 /// <summary>
 /// The components of a process, which are opened and validated before its host is built. The server creates them from options, and a test
 /// network creates them directly. The rest of the startup is the same for both.
 /// </summary>
-public sealed record ProcessParts
+internal sealed record ProcessParts
 {
     /// <summary>
     /// The grains' dependencies. Properties of the same name on this type forward to this record, and the required properties fill in its
@@ -134,7 +134,7 @@ public sealed record ProcessParts
 /// <param name="Endpoint">The address and port to listen on.</param>
 /// <param name="IsPortGiven">Whether the port was set explicitly. If not, a free port is used when this one is taken.</param>
 /// <param name="GatewayPort">Port of the gateway in this process; null when it has none.</param>
-public sealed record DashboardParts(IPEndPoint Endpoint, bool IsPortGiven, int? GatewayPort)
+internal sealed record DashboardParts(IPEndPoint Endpoint, bool IsPortGiven, int? GatewayPort)
 {
     /// <summary>The dashboard's public URL, or null to use the address on which it listens.</summary>
     public Uri? PublicUrl { get; init; }
@@ -144,7 +144,7 @@ public sealed record DashboardParts(IPEndPoint Endpoint, bool IsPortGiven, int? 
 }
 
 /// <summary>A gateway's settings, with the folders, stores and keys that were opened for it.</summary>
-public sealed record GatewayParts : GatewaySettings
+internal sealed record GatewayParts : GatewaySettings
 {
     /// <summary>Creates an instance with the default settings.</summary>
     public GatewayParts() { }

@@ -1,10 +1,10 @@
 using System.Net;
 using Npgsql;
-using Walrus.Client.Founding;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;

@@ -5,12 +5,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 using Walrus.Core.Platforms;
 using Walrus.Grains.Blobs;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Silos;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Ordering;
 
 namespace Walrus.Hosting.Process;
 

@@ -1,10 +1,11 @@
-using Walrus.Client.Founding;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Replication;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Journals;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.Hosting.Process;
 

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Notifying;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Tls;
+using Walrus.Runtime.Operations.Notifying;
 
 namespace Walrus.Hosting.Process;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Walrus.Grains.Jobs;
+using Walrus.Runtime.Operations.Jobs;
 
 namespace Walrus.Hosting.Process;
 

@@ -1,10 +1,10 @@
-using Walrus.Client.Founding;
+using Walrus.Gateway.Keeper;
 using Walrus.Gateway.Payments;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
-using Walrus.Keeper;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 
 namespace Walrus.Hosting.Process;
 

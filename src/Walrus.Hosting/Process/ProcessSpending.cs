@@ -1,9 +1,9 @@
-using Walrus.Client.Founding;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Accounts;
 
 namespace Walrus.Hosting.Process;
 

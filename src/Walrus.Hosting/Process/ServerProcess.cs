@@ -1,13 +1,8 @@
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Files;
 using Walrus.Core.Messages;
 using Walrus.Grains;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.History;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Files;
@@ -20,13 +15,19 @@ using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Consensus;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Joining;
 using Walrus.S3.Catalog;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 using Walrus.Storage.Snapshots;
 
 namespace Walrus.Hosting.Process;
@@ -35,7 +36,7 @@ namespace Walrus.Hosting.Process;
 /// A server process created from its options. The data folder, keys, journal, genesis and stores are opened and validated before anything
 /// listens, so that a problem results in a one-line error and exit code 2.
 /// </summary>
-public sealed class ServerProcess : IAsyncDisposable
+internal sealed class ServerProcess : IAsyncDisposable
 {
     private readonly ServerOptions _options;
     private readonly KeyRing _keys;
@@ -355,4 +356,4 @@ internal sealed class RecoveryRestartException() : Exception("The server is rest
 /// <summary>The funded account of a development network, as printed at startup.</summary>
 /// <param name="Address">The account.</param>
 /// <param name="KeyFile">The path of its key; null when keys are not kept.</param>
-public sealed record DevelopmentAccountNote(Walrus.Core.Identifiers.Address Address, string? KeyFile);
+internal sealed record DevelopmentAccountNote(Walrus.Core.Identifiers.Address Address, string? KeyFile);

@@ -1,7 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Dashboard.SignIn;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
@@ -10,6 +9,7 @@ using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Content;
 using Walrus.ServiceDefaults;
 

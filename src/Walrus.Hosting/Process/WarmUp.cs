@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Orleans.Serialization;
 using Walrus.Core.Encoding;
 using Walrus.Core.Parameters;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Transport.Memory;
 using Walrus.Ledger;
 

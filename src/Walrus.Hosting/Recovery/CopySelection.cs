@@ -1,7 +1,7 @@
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
+using Walrus.Runtime.Replication.History;
 
 namespace Walrus.Hosting.Recovery;
 

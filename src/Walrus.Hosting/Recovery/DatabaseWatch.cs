@@ -5,20 +5,21 @@ using Microsoft.Extensions.Hosting;
 using Walrus.Client.Health;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
-using Walrus.Grains.Health;
-using Walrus.Grains.History;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Silos;
 using Walrus.Hosting.Start;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Storage.Bookmarks;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.Hosting.Recovery;
 

@@ -1,4 +1,3 @@
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Hardware;
@@ -6,6 +5,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Journals;
 using Walrus.S3.Catalog;
 using Walrus.Storage;

@@ -1,13 +1,14 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Recovery.Keys;
 using Walrus.Hosting.Stores;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication;
 
 namespace Walrus.Hosting.Recovery;
 

@@ -1,11 +1,11 @@
 using Walrus.Client.Json;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Recovery.Keys;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Recovery;
 

@@ -1,12 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.S3;
 

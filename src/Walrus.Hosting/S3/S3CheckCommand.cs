@@ -8,7 +8,7 @@ using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Options;
 using Walrus.S3;
 using Walrus.S3.Model;
-using Walrus.Storage.Clusters;
+using Walrus.Storage.Postgres.Clusters;
 
 namespace Walrus.Hosting.S3;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Outlook;
 using Walrus.Hosting.Options;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;

@@ -10,7 +10,6 @@ using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Dashboard.SignIn;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Gateway;
@@ -19,6 +18,7 @@ using Walrus.Hosting.Parts;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
+using Walrus.Runtime.Operations.Health;
 using Walrus.S3.Model;
 
 namespace Walrus.Hosting.Serving;

@@ -1,5 +1,5 @@
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>Thrown when a grain state file has an unsupported version or format.</summary>
 /// <param name="message">One line that names the file and says what is wrong with it.</param>
-public sealed class GrainStateFormatException(string message) : Exception(message);
+internal sealed class GrainStateFormatException(string message) : Exception(message);

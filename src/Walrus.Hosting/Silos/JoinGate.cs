@@ -1,6 +1,6 @@
 using System.Net;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Hosting.Silos;
 

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.Hosting.Silos;
 

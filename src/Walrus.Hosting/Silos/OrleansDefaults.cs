@@ -3,17 +3,16 @@ using Microsoft.Extensions.Configuration;
 using Npgsql;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Silos;
-using Walrus.Storage;
+using Walrus.Storage.Postgres;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// Sets the default storage for Orleans grain state and reminders: a SQLite file in the data folder, or memory. Other providers are
 /// selected only through configuration, with the keys that Aspire emits, such as <c>Orleans:GrainStorage:Default:ProviderType</c> and
 /// <c>Orleans:Reminders:ProviderType</c>. The tables of a configured PostgreSQL database or SQLite file are created automatically.
 /// </summary>
-public static class OrleansDefaults
+internal static class OrleansDefaults
 {
     /// <summary>Name of the SQLite file in the data folder.</summary>
     public const string FileName = DataFolder.GrainStateName;

@@ -1,15 +1,14 @@
 using System.Globalization;
 using Npgsql;
-using Walrus.Hosting.Silos;
-using Walrus.Storage;
+using Walrus.Storage.Postgres;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// The tables and queries that the ADO.NET providers of Orleans need to keep membership, grain state and reminders in a PostgreSQL
 /// database, in a schema of their own.
 /// </summary>
-public static class OrleansPostgresSchema
+internal static class OrleansPostgresSchema
 {
     /// <summary>Version of the tables, kept in <c>orleans_schema</c>.</summary>
     public const int Version = 1;

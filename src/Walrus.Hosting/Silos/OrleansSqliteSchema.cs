@@ -1,15 +1,14 @@
 using System.Data;
 using System.Globalization;
 using Microsoft.Data.Sqlite;
-using Walrus.Hosting.Silos;
 
-namespace Walrus.Hosting;
+namespace Walrus.Hosting.Silos;
 
 /// <summary>
 /// The tables and queries that the ADO.NET providers of Orleans need to keep grain state and reminders in a SQLite file.
 /// The providers contain no SQL. They read it from the table <c>OrleansQuery</c>, which this class fills.
 /// </summary>
-public static class OrleansSqliteSchema
+internal static class OrleansSqliteSchema
 {
     /// <summary>Version of the tables, kept in the file's <c>user_version</c>.</summary>
     public const int Version = 1;

@@ -3,10 +3,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 using Orleans.Configuration;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
 using Walrus.Hosting.Options;
-using Walrus.Storage;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Storage.Postgres;
 
 namespace Walrus.Hosting.Silos;
 

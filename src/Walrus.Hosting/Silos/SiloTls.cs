@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Orleans.Connections.Security;
-using Walrus.Client.Founding;
 using Walrus.Core.Signatures;
+using Walrus.Ledger.Founding;
 
 namespace Walrus.Hosting.Silos;
 

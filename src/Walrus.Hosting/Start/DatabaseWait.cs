@@ -4,7 +4,8 @@ using Npgsql;
 using Walrus.Client.Text;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
-using Walrus.Storage;
+using Walrus.Hosting.Silos;
+using Walrus.Storage.Postgres;
 
 namespace Walrus.Hosting.Start;
 

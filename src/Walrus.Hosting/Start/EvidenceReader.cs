@@ -1,11 +1,12 @@
 using Walrus.Core.Bcs;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
 using Walrus.S3.Catalog;
 using Walrus.Storage.Journals;
 

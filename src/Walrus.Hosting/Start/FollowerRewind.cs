@@ -2,10 +2,11 @@ using System.Globalization;
 using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Start;

@@ -2,9 +2,10 @@ using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Following;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Start;

@@ -1,5 +1,5 @@
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Files;
+using Walrus.Runtime.Nodes;
 
 namespace Walrus.Hosting.Start;
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
@@ -7,10 +6,11 @@ using Walrus.Hosting.Parts;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Founding;
 using Walrus.S3.Catalog;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.Hosting.Start;
 

@@ -1,7 +1,7 @@
 using Walrus.Client.Text;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.Hosting.Start;
 

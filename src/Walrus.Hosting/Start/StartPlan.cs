@@ -1,6 +1,6 @@
 using Walrus.Hosting.Files;
 using Walrus.S3.Catalog;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.Hosting.Start;
 

@@ -4,7 +4,7 @@ using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Options;
-using Walrus.Storage.Journals;
+using Walrus.Storage.Azure.Journals;
 
 namespace Walrus.Hosting.Stores;
 

@@ -4,6 +4,8 @@ using Walrus.Core.Files;
 using Walrus.Hosting.Options;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres;
+using Walrus.Storage.Postgres.Journals;
 
 namespace Walrus.Hosting.Stores;
 

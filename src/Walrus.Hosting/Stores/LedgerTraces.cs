@@ -1,9 +1,9 @@
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Founding;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;

@@ -1,9 +1,9 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Files;
 using Walrus.Ledger.Snapshots;
+using Walrus.Runtime.Replication.History;
 using Walrus.Storage;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;

@@ -1,10 +1,11 @@
 using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Files;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Snapshots;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Joining;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;

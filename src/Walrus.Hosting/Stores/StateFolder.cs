@@ -1,7 +1,7 @@
 using Walrus.Core.Files;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Files;
 using Walrus.Ledger.Stores;
+using Walrus.Runtime.Replication.State;
 using Walrus.Storage;
 using Walrus.Storage.Devices;
 using Walrus.Storage.States;

@@ -2,9 +2,12 @@ using Azure.Storage.Blobs;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
+using Walrus.Storage.Azure.Journals;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
 namespace Walrus.Hosting.Stores;
 

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
 using Walrus.Hosting.Options;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
 
 namespace Walrus.Hosting.Tls;
 

@@ -1,13 +1,13 @@
 using System.Net;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Nodes;
 
 namespace Walrus.Hosting.Transport;
 
 /// <summary>A storage node of this process, with its endpoint.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Endpoint">Address and port of its listener.</param>
-public sealed record HostedNode(LocalNode Node, IPEndPoint Endpoint)
+internal sealed record HostedNode(LocalNode Node, IPEndPoint Endpoint)
 {
     /// <summary>Whether the node's URL was configured for this start, in which case the ledger must be updated to match.</summary>
     public bool IsUrlGiven { get; init; }

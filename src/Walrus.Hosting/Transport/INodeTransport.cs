@@ -7,7 +7,7 @@ namespace Walrus.Hosting.Transport;
 /// Determines how storage nodes listen and are reached: through sockets or in memory. It is the only abstraction in the data path, and the
 /// point at which stopped nodes refuse connections and faults are injected.
 /// </summary>
-public interface INodeTransport : IStorageNodeConnector
+internal interface INodeTransport : IStorageNodeConnector
 {
     /// <summary>Sets up the web server of a node's application before it is built.</summary>
     void Configure(IWebHostBuilder web, HostedNode node);

@@ -16,7 +16,7 @@ namespace Walrus.Hosting.Transport;
 /// Makes nodes listen on sockets, with TLS if they have a network key and otherwise with cleartext HTTP/1.1. Clients in the same process
 /// always use plain HTTP over memory, and can read slivers directly without a request.
 /// </summary>
-public sealed class SocketTransport : INodeTransport, IInProcessNodes, IDisposable
+internal sealed class SocketTransport : INodeTransport, IInProcessNodes, IDisposable
 {
     private readonly MemoryListeners _memory = new();
     private readonly SocketNodeConnector _connector;

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Accounting;
 /// Tracks the space sold and the FROST paid for the current epoch and each future epoch that can be bought. It is an immutable ring buffer
 /// with one entry (bucket) per epoch. Entry i belongs to the current epoch + i.
 /// </summary>
-public sealed class FutureAccounting
+internal sealed class FutureAccounting
 {
     // Most purchases are for the next few epochs, so they copy one page of the ring and share the other pages.
     private const int PageLength = 8;

@@ -3,7 +3,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Ledger.Accounting;
 
 /// <summary>Calculates the cost of storage and writes.</summary>
-public static class Pricing
+internal static class Pricing
 {
     /// <summary>Converts <paramref name="bytes"/> to units of 1 MiB, rounding up.</summary>
     public static ulong Units(ulong bytes) =>

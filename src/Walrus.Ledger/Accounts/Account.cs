@@ -5,7 +5,7 @@ namespace Walrus.Ledger.Accounts;
 /// <summary>A holder of WAL.</summary>
 /// <param name="Balance">The balance in FROST.</param>
 /// <param name="Nonce">The nonce of the account's next transaction.</param>
-public sealed record Account(ulong Balance, ulong Nonce)
+internal sealed record Account(ulong Balance, ulong Nonce)
 {
     internal static readonly Account Empty = new(0, 0);
 

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Accounts;
 /// <summary>
 /// An Ed25519 key pair that signs transactions. The account's address is the hash of the signature scheme and the public key.
 /// </summary>
-public sealed class Ed25519Account : IDisposable
+internal sealed class Ed25519Account : IDisposable
 {
     /// <summary>The length in bytes of a seed, which is the private key.</summary>
     public const int SeedLength = 32;

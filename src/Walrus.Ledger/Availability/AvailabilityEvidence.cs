@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Availability;
 /// <param name="BlobId">The blob.</param>
 /// <param name="Value">The blob's certification status, or null if the blob is neither certified nor invalid.</param>
 /// <param name="Path">The Merkle path that proves the value.</param>
-public sealed record AvailabilityEvidence(BlobId BlobId, AvailabilityValue? Value, SparseMerklePath Path) : IBcs<AvailabilityEvidence>
+internal sealed record AvailabilityEvidence(BlobId BlobId, AvailabilityValue? Value, SparseMerklePath Path) : IBcs<AvailabilityEvidence>
 {
     /// <summary>
     /// Checks this entry against the availability root in <paramref name="header"/>. The caller must verify the header separately.

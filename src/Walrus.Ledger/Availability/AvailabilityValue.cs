@@ -12,14 +12,14 @@ namespace Walrus.Ledger.Availability;
 /// <param name="Object">The object's id.</param>
 /// <param name="End">The epoch in which the object expires.</param>
 [BcsRecord]
-public readonly partial record struct DeletableEnd(ObjectId Object, Epoch End) : IBcs<DeletableEnd>;
+internal readonly partial record struct DeletableEnd(ObjectId Object, Epoch End) : IBcs<DeletableEnd>;
 
 /// <summary>Describes how long a blob is certified. Block headers commit to this value.</summary>
 /// <param name="Invalid">Whether the id is certified as invalid.</param>
 /// <param name="PermanentEnd">The latest end epoch of the blob's certified permanent objects.</param>
 /// <param name="Deletable">The blob's certified deletable objects, ordered by id.</param>
 [BcsRecord]
-public sealed partial record AvailabilityValue(bool Invalid, Epoch? PermanentEnd, ImmutableArray<DeletableEnd> Deletable)
+internal sealed partial record AvailabilityValue(bool Invalid, Epoch? PermanentEnd, ImmutableArray<DeletableEnd> Deletable)
     : IBcs<AvailabilityValue>
 {
     /// <summary>Whether the network must hold the blob in <paramref name="epoch"/>.</summary>

@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Availability;
 /// <summary>The leaf at which a path ends.</summary>
 /// <param name="Key">The leaf's key.</param>
 /// <param name="ValueHash">The hash of the leaf's value.</param>
-public readonly record struct SparseMerkleLeaf(Bytes32 Key, Bytes32 ValueHash);
+internal readonly record struct SparseMerkleLeaf(Bytes32 Key, Bytes32 ValueHash);
 
 /// <summary>
 /// A path through the availability map, from the root down to where a key is or would be:
@@ -15,7 +15,7 @@ public readonly record struct SparseMerkleLeaf(Bytes32 Key, Bytes32 ValueHash);
 /// </summary>
 /// <param name="Siblings">The sibling hash at each depth, starting at the root.</param>
 /// <param name="End">The leaf at the end of the path, or null if the path ends in an empty subtree.</param>
-public sealed record SparseMerklePath(ImmutableArray<Bytes32> Siblings, SparseMerkleLeaf? End) : IBcs<SparseMerklePath>
+internal sealed record SparseMerklePath(ImmutableArray<Bytes32> Siblings, SparseMerkleLeaf? End) : IBcs<SparseMerklePath>
 {
     private const int MaxDepth = 256;
 

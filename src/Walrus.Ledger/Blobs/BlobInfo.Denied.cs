@@ -6,7 +6,7 @@ using Walrus.Ledger.Events;
 namespace Walrus.Ledger.Blobs;
 
 /// <content>The part of a blob's record that tracks whether the blob is denied network-wide.</content>
-public sealed partial record BlobInfo
+internal sealed partial record BlobInfo
 {
     // The position in this list shares a byte with the flag of the denial, so the record of a full blob keeps the format of release 1.0.
     private static readonly ImmutableArray<EncodingType> StoredEncodings = [EncodingType.RS2, EncodingType.Compact, EncodingType.Balanced];
@@ -41,7 +41,7 @@ public sealed partial record BlobInfo
 /// <summary>Records when a blob was denied network-wide.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Event">The event.</param>
-public sealed record DeniedBlob(Epoch Epoch, EventId Event)
+internal sealed record DeniedBlob(Epoch Epoch, EventId Event)
 {
     internal void Write(BcsWriter writer)
     {

@@ -7,7 +7,7 @@ using Walrus.Ledger.State;
 namespace Walrus.Ledger.Blobs;
 
 /// <content>The part of a blob's record that tracks its objects inside storage pools.</content>
-public sealed partial record BlobInfo
+internal sealed partial record BlobInfo
 {
     /// <summary>The number of pooled objects whose pools have not expired.</summary>
     public int PooledTotal => Pooled.Count;

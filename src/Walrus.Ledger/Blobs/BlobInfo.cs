@@ -11,7 +11,7 @@ namespace Walrus.Ledger.Blobs;
 /// An immutable summary of all objects with the same blob id, on which nodes base their decisions. The ledger never returns
 /// expired objects in a summary, so the counts are those of the current epoch.
 /// </summary>
-public sealed partial record BlobInfo
+internal sealed partial record BlobInfo
 {
     internal BlobInfo(BlobId blobId) => BlobId = blobId;
 

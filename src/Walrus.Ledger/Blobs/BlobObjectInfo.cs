@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Blobs;
 /// <param name="End">The end epoch (exclusive).</param>
 /// <param name="Deletable">Whether the owner may delete it.</param>
 /// <param name="Event">The event that last changed its status.</param>
-public sealed record BlobObjectInfo(ObjectId Id, Epoch RegisteredEpoch, Epoch? CertifiedEpoch, Epoch End, bool Deletable, EventId Event)
+internal sealed record BlobObjectInfo(ObjectId Id, Epoch RegisteredEpoch, Epoch? CertifiedEpoch, Epoch End, bool Deletable, EventId Event)
 {
     internal static BlobObjectInfo Read(ref BcsReader reader) => new(
         ObjectId.Read(ref reader),
@@ -38,4 +38,4 @@ public sealed record BlobObjectInfo(ObjectId Id, Epoch RegisteredEpoch, Epoch? C
 /// <summary>Records when a blob id was certified as invalid.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="Event">The event.</param>
-public sealed record InvalidBlob(Epoch Epoch, EventId Event);
+internal sealed record InvalidBlob(Epoch Epoch, EventId Event);

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Blobs;
 /// <param name="Count">The number of objects.</param>
 /// <param name="End">The latest end epoch of the objects.</param>
 /// <param name="Event">The event that set the latest end.</param>
-public sealed record PermanentTally(int Count, Epoch End, EventId Event)
+internal sealed record PermanentTally(int Count, Epoch End, EventId Event)
 {
     internal static PermanentTally Add(PermanentTally? tally, Epoch end, EventId id) =>
         tally is null ? new PermanentTally(1, end, id) : tally.Raise(end, id) with { Count = tally.Count + 1 };

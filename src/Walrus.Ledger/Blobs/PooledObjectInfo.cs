@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Blobs;
 /// <param name="CertifiedEpoch">The epoch in which the blob was certified, or null.</param>
 /// <param name="Deletable">Whether the pool's owner may delete it.</param>
 /// <param name="Event">The event that last changed its status.</param>
-public sealed record PooledObjectInfo(
+internal sealed record PooledObjectInfo(
     ObjectId Id, ObjectId Pool, Epoch RegisteredEpoch, Epoch? CertifiedEpoch, bool Deletable, EventId Event)
 {
     internal void Write(BcsWriter writer)

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Blocks;
 /// A block that has been executed but is not yet part of the ledger. The orderer writes it to the journal first, and commits it once it is
 /// durable. Discarding it has no effect on the ledger.
 /// </summary>
-public sealed class PreparedBlock
+internal sealed class PreparedBlock
 {
     internal PreparedBlock(LedgerState head, LedgerHead parent, BlockDraft draft, SparseMerkleMap availability, ProducedBlock produced) =>
         (Base, Parent, Draft, Availability, Produced) = (head, parent, draft, availability, produced);

@@ -8,4 +8,4 @@ namespace Walrus.Ledger.Blocks;
 /// <param name="Block">The block that is appended to the ledger.</param>
 /// <param name="Outcomes">The outcome of each transaction, in submission order.</param>
 /// <param name="Events">The block's events.</param>
-public sealed record ProducedBlock(Block Block, ImmutableArray<TransactionOutcome> Outcomes, ImmutableArray<LedgerEvent> Events);
+internal sealed record ProducedBlock(Block Block, ImmutableArray<TransactionOutcome> Outcomes, ImmutableArray<LedgerEvent> Events);

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Challenges;
 /// The hash chain whose elements open storage challenges. Elements are revealed in reverse order, three per epoch, so a revealed element
 /// can be used to compute past elements but not future ones. Intermediate elements are cached to make lookups fast.
 /// </summary>
-public sealed class ChallengeChain
+internal sealed class ChallengeChain
 {
     /// <summary>The default number of epochs that a chain covers. Computing such a chain takes tens of milliseconds.</summary>
     public const int DefaultEpochs = 1 << 16;

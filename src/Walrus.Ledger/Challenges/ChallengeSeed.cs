@@ -27,7 +27,7 @@ public readonly partial record struct ChallengeSeed(Bytes32 Bytes) : IBcs<Challe
     /// <summary>
     /// Returns the start of a window, which is <c>B2b("wal-pos/1" ‖ R ‖ epoch u32 ‖ lane u16 ‖ index u32)</c> as a big-endian integer.
     /// </summary>
-    public Bytes32 WindowStart(Epoch epoch, ChallengeLane lane, uint index)
+    internal Bytes32 WindowStart(Epoch epoch, ChallengeLane lane, uint index)
     {
         BcsWriter writer = new();
         writer.Bytes32(Bytes);

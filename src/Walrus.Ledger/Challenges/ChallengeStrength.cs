@@ -3,7 +3,7 @@ using Walrus.Core.Parameters;
 namespace Walrus.Ledger.Challenges;
 
 /// <summary>The thresholds of a challenge, which determine the cheating that it detects. All weights are shard counts.</summary>
-public static class ChallengeStrength
+internal static class ChallengeStrength
 {
     /// <summary>
     /// Returns the base-10 logarithm of the probability that a node passes although it stores only some of its blobs. The probability is

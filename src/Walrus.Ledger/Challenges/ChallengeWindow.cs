@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Challenges;
 /// A range on the ring of all 2²⁵⁶ blob ids, from <paramref name="First"/> to <paramref name="Last"/> inclusive. The range may wrap around
 /// the end of the ring.
 /// </summary>
-public readonly record struct ChallengeWindow(Bytes32 First, Bytes32 Last)
+internal readonly record struct ChallengeWindow(Bytes32 First, Bytes32 Last)
 {
     private static readonly BigInteger Ring = BigInteger.One << 256;
 

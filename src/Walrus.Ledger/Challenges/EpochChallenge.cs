@@ -54,7 +54,7 @@ public sealed partial record EpochChallenge
     public ChallengeRound? FindRound(int number) => Rounds.FirstOrDefault(round => round.Number == number);
 
     /// <summary>Whether a blob has been continuously certified since before this epoch's committee selection.</summary>
-    public bool IsEligible(BlobInfo? blob) => blob?.CertifiedPosition < SelectionPosition;
+    internal bool IsEligible(BlobInfo? blob) => blob?.CertifiedPosition < SelectionPosition;
 
     /// <summary>Returns, for each shard, the total weight of the members that dispute it.</summary>
     internal int[] WeightsAgainst(Committee committee)

@@ -7,4 +7,4 @@ namespace Walrus.Ledger.Challenges;
 /// <param name="Shard">The shard.</param>
 /// <param name="Hash">The hash over the answers that this shard sends to all shards.</param>
 [BcsRecord]
-public readonly partial record struct ShardCommitment(ShardIndex Shard, Bytes32 Hash) : IBcs<ShardCommitment>;
+internal readonly partial record struct ShardCommitment(ShardIndex Shard, Bytes32 Hash) : IBcs<ShardCommitment>;

@@ -12,7 +12,7 @@ namespace Walrus.Ledger.Checkpoints;
 /// <param name="Header">The header.</param>
 /// <param name="Certificate">The certificate for the message that <see cref="MessageOf"/> returns.</param>
 [BcsRecord]
-public sealed partial record Checkpoint(BlockHeader Header, Certificate Certificate) : IBcs<Checkpoint>
+internal sealed partial record Checkpoint(BlockHeader Header, Certificate Certificate) : IBcs<Checkpoint>
 {
     /// <summary>Returns the message that the committee of the header's epoch signs to create a checkpoint.</summary>
     public static ProtocolMessage MessageOf(BlockHeader header)

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Checkpoints;
 /// </summary>
 /// <param name="Checkpoint">The checkpoint of the outgoing committee.</param>
 /// <param name="Next">The committee of the next epoch.</param>
-public sealed record CommitteeHandover(Checkpoint Checkpoint, CommitteeRoster Next) : IBcs<CommitteeHandover>
+internal sealed record CommitteeHandover(Checkpoint Checkpoint, CommitteeRoster Next) : IBcs<CommitteeHandover>
 {
     /// <summary>
     /// Verifies that <paramref name="outgoing"/> certified the checkpoint, and that its header refers to <see cref="Next"/>.

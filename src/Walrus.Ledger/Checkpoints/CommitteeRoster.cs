@@ -14,13 +14,13 @@ namespace Walrus.Ledger.Checkpoints;
 /// <param name="Key">The node's signing key in the roster's epoch.</param>
 /// <param name="Weight">The number of shards that the node holds.</param>
 [BcsRecord]
-public readonly partial record struct RosterMember(ObjectId Node, BlsPublicKey Key, ushort Weight) : IBcs<RosterMember>;
+internal readonly partial record struct RosterMember(ObjectId Node, BlsPublicKey Key, ushort Weight) : IBcs<RosterMember>;
 
 /// <summary>
 /// An immutable list of a committee's members with their keys and weights, which is needed to verify checkpoints. Block headers contain the
 /// hash of the members. BCS: <c>epoch u32 ‖ members</c>.
 /// </summary>
-public sealed class CommitteeRoster : IBcs<CommitteeRoster>
+internal sealed class CommitteeRoster : IBcs<CommitteeRoster>
 {
     private const int MemberLength = Bytes32.Length + BlsPublicKey.Length + sizeof(ushort);
 

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Checkpoints;
 /// <param name="Header">The block's header, which belongs to the epoch that ended.</param>
 /// <param name="Outgoing">The committee that signs the block.</param>
 /// <param name="Next">The committee that takes over.</param>
-public sealed record EpochTurn(BlockHeader Header, CommitteeRoster Outgoing, CommitteeRoster Next) : IBcs<EpochTurn>
+internal sealed record EpochTurn(BlockHeader Header, CommitteeRoster Outgoing, CommitteeRoster Next) : IBcs<EpochTurn>
 {
     /// <summary>
     /// Returns the epoch change in the ledger's latest block, or null if there is none. Block 0 has no outgoing committee.

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Blob">The blob object.</param>
 /// <param name="Attributes">The attribute names and values.</param>
 [Command(26)]
-public sealed partial record AddAttributes(ObjectArgument Blob, BlobAttributes Attributes) : Command
+internal sealed partial record AddAttributes(ObjectArgument Blob, BlobAttributes Attributes) : Command
 {
     internal override void Execute(TransactionContext context) => AttributeRules.Add(context, this);
 }
@@ -17,7 +17,7 @@ public sealed partial record AddAttributes(ObjectArgument Blob, BlobAttributes A
 /// <param name="Blob">The blob object.</param>
 /// <param name="Attributes">The attribute names and values.</param>
 [Command(27)]
-public sealed partial record ReplaceAttributes(ObjectArgument Blob, BlobAttributes Attributes) : Command
+internal sealed partial record ReplaceAttributes(ObjectArgument Blob, BlobAttributes Attributes) : Command
 {
     internal override void Execute(TransactionContext context) => AttributeRules.Replace(context, this);
 }
@@ -25,7 +25,7 @@ public sealed partial record ReplaceAttributes(ObjectArgument Blob, BlobAttribut
 /// <summary>Removes all attributes of a blob. The blob must have attributes.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(28)]
-public sealed partial record TakeAttributes(ObjectArgument Blob) : Command
+internal sealed partial record TakeAttributes(ObjectArgument Blob) : Command
 {
     internal override void Execute(TransactionContext context) => AttributeRules.Take(context, this);
 }
@@ -35,7 +35,7 @@ public sealed partial record TakeAttributes(ObjectArgument Blob) : Command
 /// <param name="Key">The attribute name.</param>
 /// <param name="Value">The attribute value.</param>
 [Command(29)]
-public sealed partial record SetAttribute(ObjectArgument Blob, string Key, string Value) : Command
+internal sealed partial record SetAttribute(ObjectArgument Blob, string Key, string Value) : Command
 {
     internal override void Execute(TransactionContext context) => AttributeRules.Set(context, this);
 }
@@ -44,7 +44,7 @@ public sealed partial record SetAttribute(ObjectArgument Blob, string Key, strin
 /// <param name="Blob">The blob object.</param>
 /// <param name="Key">The attribute name.</param>
 [Command(30)]
-public sealed partial record RemoveAttribute(ObjectArgument Blob, string Key) : Command
+internal sealed partial record RemoveAttribute(ObjectArgument Blob, string Key) : Command
 {
     internal override void Execute(TransactionContext context) => AttributeRules.Remove(context, this);
 }
@@ -53,7 +53,7 @@ public sealed partial record RemoveAttribute(ObjectArgument Blob, string Key) : 
 /// <param name="Blob">The blob object.</param>
 /// <param name="Key">The attribute name.</param>
 [Command(31)]
-public sealed partial record RemoveAttributeIfPresent(ObjectArgument Blob, string Key) : Command
+internal sealed partial record RemoveAttributeIfPresent(ObjectArgument Blob, string Key) : Command
 {
     internal override void Execute(TransactionContext context) => AttributeRules.RemoveIfPresent(context, this);
 }

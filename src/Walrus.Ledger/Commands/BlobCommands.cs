@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="EncodingType">The encoding type: 1 for RS2, and if the network allows them, 64 for compact or 65 for balanced.</param>
 /// <param name="Deletable">Whether the owner may delete the blob before it expires.</param>
 [Command(20)]
-public sealed partial record RegisterBlob(
+internal sealed partial record RegisterBlob(
     ObjectArgument Reservation, BlobId BlobId, Bytes32 RootHash, ulong Size, byte EncodingType, bool Deletable) : Command
 {
     internal override ushort CreatedObjects => 1;
@@ -26,7 +26,7 @@ public sealed partial record RegisterBlob(
 /// <param name="Blob">The blob object.</param>
 /// <param name="Certificate">A certificate from the committee of the current epoch.</param>
 [Command(21)]
-public sealed partial record CertifyBlob(ObjectArgument Blob, Certificate Certificate) : Command
+internal sealed partial record CertifyBlob(ObjectArgument Blob, Certificate Certificate) : Command
 {
     internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.StorageConfirmation);
 
@@ -37,7 +37,7 @@ public sealed partial record CertifyBlob(ObjectArgument Blob, Certificate Certif
 /// <param name="Blob">The blob object.</param>
 /// <param name="Epochs">The number of epochs to add.</param>
 [Command(22)]
-public sealed partial record ExtendBlob(ObjectArgument Blob, uint Epochs) : Command
+internal sealed partial record ExtendBlob(ObjectArgument Blob, uint Epochs) : Command
 {
     internal override void Execute(TransactionContext context) => BlobRules.Extend(context, this);
 }
@@ -46,7 +46,7 @@ public sealed partial record ExtendBlob(ObjectArgument Blob, uint Epochs) : Comm
 /// <param name="Blob">The blob object.</param>
 /// <param name="Reservation">The reservation, which is consumed.</param>
 [Command(23)]
-public sealed partial record ExtendBlobWithReservation(ObjectArgument Blob, ObjectArgument Reservation) : Command
+internal sealed partial record ExtendBlobWithReservation(ObjectArgument Blob, ObjectArgument Reservation) : Command
 {
     internal override void Execute(TransactionContext context) => BlobRules.ExtendWithReservation(context, this);
 }
@@ -54,7 +54,7 @@ public sealed partial record ExtendBlobWithReservation(ObjectArgument Blob, Obje
 /// <summary>Deletes a deletable blob and returns its reservation to the owner.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(24)]
-public sealed partial record DeleteBlob(ObjectArgument Blob) : Command
+internal sealed partial record DeleteBlob(ObjectArgument Blob) : Command
 {
     internal override void Execute(TransactionContext context) => BlobRules.Delete(context, this);
 }
@@ -62,7 +62,7 @@ public sealed partial record DeleteBlob(ObjectArgument Blob) : Command
 /// <summary>Destroys a blob object with its attributes and reservation. Nodes keep the data until the object's end epoch.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(25)]
-public sealed partial record BurnBlob(ObjectArgument Blob) : Command
+internal sealed partial record BurnBlob(ObjectArgument Blob) : Command
 {
     internal override void Execute(TransactionContext context) => BlobRules.Burn(context, this);
 }
@@ -70,7 +70,7 @@ public sealed partial record BurnBlob(ObjectArgument Blob) : Command
 /// <summary>Permanently records that a blob id commits to slivers that are not a valid encoding.</summary>
 /// <param name="Certificate">A certificate with enough weight to include at least one correct node.</param>
 [Command(60)]
-public sealed partial record InvalidateBlobId(Certificate Certificate) : Command
+internal sealed partial record InvalidateBlobId(Certificate Certificate) : Command
 {
     internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.InvalidBlobId);
 

@@ -12,7 +12,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Round">The round in progress.</param>
 /// <param name="Signature">A 96-byte signature over <see cref="Core.Messages.ChallengeNonceMessage"/>.</param>
 [Command(120)]
-public sealed partial record RevealNonce(
+internal sealed partial record RevealNonce(
     ObjectId Node, Epoch Epoch, byte Round, [FixedLength(BlsSignature.Length)] ReadOnlyMemory<byte> Signature) : Command
 {
     internal override void Execute(TransactionContext context) => ChallengeRules.Reveal(context, this);
@@ -23,7 +23,7 @@ public sealed partial record RevealNonce(
 /// <param name="Round">The round in progress.</param>
 /// <param name="Preimage">The next element of the hash chain, which is revealed in reverse order.</param>
 [Command(121)]
-public sealed partial record OpenChallenge(Epoch Epoch, byte Round, Bytes32 Preimage) : Command
+internal sealed partial record OpenChallenge(Epoch Epoch, byte Round, Bytes32 Preimage) : Command
 {
     internal override void Execute(TransactionContext context) => ChallengeRules.Open(context, this);
 }
@@ -34,7 +34,7 @@ public sealed partial record OpenChallenge(Epoch Epoch, byte Round, Bytes32 Prei
 /// <param name="Round">The round in progress.</param>
 /// <param name="Commitments">The commitments, ordered by shard. Shards that the node cannot answer for are omitted.</param>
 [Command(122)]
-public sealed partial record CommitAnswers(ObjectId Node, Epoch Epoch, byte Round, ImmutableArray<ShardCommitment> Commitments) : Command
+internal sealed partial record CommitAnswers(ObjectId Node, Epoch Epoch, byte Round, ImmutableArray<ShardCommitment> Commitments) : Command
 {
     internal override void Execute(TransactionContext context) => ChallengeRules.Commit(context, this);
 }
@@ -44,7 +44,7 @@ public sealed partial record CommitAnswers(ObjectId Node, Epoch Epoch, byte Roun
 /// <param name="Epoch">The current epoch.</param>
 /// <param name="Shards">The shards whose answers are disputed, in ascending order.</param>
 [Command(123)]
-public sealed partial record DisputeAnswers(ObjectId Node, Epoch Epoch, ImmutableArray<ShardIndex> Shards) : Command
+internal sealed partial record DisputeAnswers(ObjectId Node, Epoch Epoch, ImmutableArray<ShardIndex> Shards) : Command
 {
     internal override void Execute(TransactionContext context) => ChallengeRules.Dispute(context, this);
 }

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Node">The node. The sender must be its account.</param>
 /// <param name="BasisPoints">The node's share of rewards in basis points, up to 10,000.</param>
 [Command(84)]
-public sealed partial record SetCommissionRate(ObjectArgument Node, ushort BasisPoints) : Command
+internal sealed partial record SetCommissionRate(ObjectArgument Node, ushort BasisPoints) : Command
 {
     internal override void Execute(TransactionContext context) => CommissionRules.SetRate(context, this);
 }
@@ -16,7 +16,7 @@ public sealed partial record SetCommissionRate(ObjectArgument Node, ushort Basis
 /// <summary>Pays a node's unblocked commission to the sender.</summary>
 /// <param name="Node">The node. The sender must be its commission receiver.</param>
 [Command(87)]
-public sealed partial record CollectCommission(ObjectArgument Node) : Command
+internal sealed partial record CollectCommission(ObjectArgument Node) : Command
 {
     internal override void Execute(TransactionContext context) => CommissionRules.Collect(context, this);
 }
@@ -25,7 +25,7 @@ public sealed partial record CollectCommission(ObjectArgument Node) : Command
 /// <param name="Node">The node.</param>
 /// <param name="Amount">The amount in FROST.</param>
 [Command(88)]
-public sealed partial record AddCommission(ObjectArgument Node, ulong Amount) : Command
+internal sealed partial record AddCommission(ObjectArgument Node, ulong Amount) : Command
 {
     internal override void Execute(TransactionContext context) => CommissionRules.Add(context, this);
 }

@@ -6,14 +6,14 @@ namespace Walrus.Ledger.Commands;
 
 /// <summary>Selects the next committee and capacity. It is allowed once half of the epoch has passed.</summary>
 [Command(100)]
-public sealed partial record VotingEnd : Command
+internal sealed partial record VotingEnd : Command
 {
     internal override void Execute(TransactionContext context) => EpochRules.EndVoting(context);
 }
 
 /// <summary>Begins the next epoch. It is allowed once the duration of the current epoch has elapsed.</summary>
 [Command(101)]
-public sealed partial record InitiateEpochChange : Command
+internal sealed partial record InitiateEpochChange : Command
 {
     internal override void Execute(TransactionContext context) => EpochRules.ChangeEpoch(context);
 }
@@ -22,14 +22,14 @@ public sealed partial record InitiateEpochChange : Command
 /// <param name="Node">The node. The sender must be its account.</param>
 /// <param name="Epoch">The current epoch.</param>
 [Command(102)]
-public sealed partial record EpochSyncDone(ObjectId Node, Epoch Epoch) : Command
+internal sealed partial record EpochSyncDone(ObjectId Node, Epoch Epoch) : Command
 {
     internal override void Execute(TransactionContext context) => EpochRules.AttestSync(context, this);
 }
 
 /// <summary>Immediately recomputes the prices from the votes of the current committee.</summary>
 [Command(96)]
-public sealed partial record UpdatePrices : Command
+internal sealed partial record UpdatePrices : Command
 {
     internal override void Execute(TransactionContext context) => EpochRules.UpdatePrices(context);
 }
@@ -39,7 +39,7 @@ public sealed partial record UpdatePrices : Command
 /// event even if the sync cannot be ended.
 /// </summary>
 [Command(103)]
-public sealed partial record ForceSyncDone : Command
+internal sealed partial record ForceSyncDone : Command
 {
     internal override void Execute(TransactionContext context) => EpochRules.ForceSync(context);
 }

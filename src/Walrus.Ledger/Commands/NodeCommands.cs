@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="CommissionBp">The node's share of rewards, in basis points.</param>
 /// <param name="Votes">The node's initial votes.</param>
 [Command(80)]
-public sealed partial record RegisterNode(
+internal sealed partial record RegisterNode(
     NodeProfile Profile,
     BlsPublicKey BlsKey,
     [FixedLength(BlsSignature.Length)] ReadOnlyMemory<byte> ProofOfPossession,
@@ -30,7 +30,7 @@ public sealed partial record RegisterNode(
 /// <param name="Node">The node. The sender must be its account.</param>
 /// <param name="Profile">The complete new profile.</param>
 [Command(81)]
-public sealed partial record ChangeNodeProfile(ObjectArgument Node, NodeProfile Profile) : Command
+internal sealed partial record ChangeNodeProfile(ObjectArgument Node, NodeProfile Profile) : Command
 {
     internal override void Execute(TransactionContext context) => NodeRules.ChangeProfile(context, this);
 }
@@ -39,7 +39,7 @@ public sealed partial record ChangeNodeProfile(ObjectArgument Node, NodeProfile 
 /// <param name="Node">The node. The sender must be its account.</param>
 /// <param name="Votes">The new votes.</param>
 [Command(82)]
-public sealed partial record SetNodeVotes(ObjectArgument Node, NodeVotes Votes) : Command
+internal sealed partial record SetNodeVotes(ObjectArgument Node, NodeVotes Votes) : Command
 {
     internal override void Execute(TransactionContext context) => NodeRules.SetVotes(context, this);
 }
@@ -49,7 +49,7 @@ public sealed partial record SetNodeVotes(ObjectArgument Node, NodeVotes Votes) 
 /// <param name="BlsKey">The key.</param>
 /// <param name="ProofOfPossession">The key's 96-byte signature over a message of type 0 with the current epoch and the sender.</param>
 [Command(83)]
-public sealed partial record SetNextBlsKey(
+internal sealed partial record SetNextBlsKey(
     ObjectArgument Node, BlsPublicKey BlsKey, [FixedLength(BlsSignature.Length)] ReadOnlyMemory<byte> ProofOfPossession) : Command
 {
     internal override void Execute(TransactionContext context) => NodeRules.SetNextKey(context, this);
@@ -59,7 +59,7 @@ public sealed partial record SetNextBlsKey(
 /// <param name="Node">The node. The sender must be its current commission receiver.</param>
 /// <param name="Receiver">The new receiver.</param>
 [Command(85)]
-public sealed partial record SetCommissionReceiver(ObjectArgument Node, Authority Receiver) : Command
+internal sealed partial record SetCommissionReceiver(ObjectArgument Node, Authority Receiver) : Command
 {
     internal override void Execute(TransactionContext context) => NodeRules.SetCommissionReceiver(context, this);
 }
@@ -68,7 +68,7 @@ public sealed partial record SetCommissionReceiver(ObjectArgument Node, Authorit
 /// <param name="Node">The node. The sender must be its current governance authority.</param>
 /// <param name="Authority">The new authority.</param>
 [Command(86)]
-public sealed partial record SetGovernanceAuthority(ObjectArgument Node, Authority Authority) : Command
+internal sealed partial record SetGovernanceAuthority(ObjectArgument Node, Authority Authority) : Command
 {
     internal override void Execute(TransactionContext context) => NodeRules.SetGovernanceAuthority(context, this);
 }
@@ -76,7 +76,7 @@ public sealed partial record SetGovernanceAuthority(ObjectArgument Node, Authori
 /// <summary>Permanently stops a node from accepting new stake. The node leaves the committee as its stake is withdrawn.</summary>
 /// <param name="Node">The node. The sender must be its account.</param>
 [Command(89)]
-public sealed partial record RetireNode(ObjectArgument Node) : Command
+internal sealed partial record RetireNode(ObjectArgument Node) : Command
 {
     internal override void Execute(TransactionContext context) => NodeRules.Retire(context, this);
 }
@@ -84,7 +84,7 @@ public sealed partial record RetireNode(ObjectArgument Node) : Command
 /// <summary>Returns an evicted node to the active set if it now has enough stake.</summary>
 /// <param name="Node">The node. The sender must be its account.</param>
 [Command(95)]
-public sealed partial record TryJoinActiveSet(ObjectArgument Node) : Command
+internal sealed partial record TryJoinActiveSet(ObjectArgument Node) : Command
 {
     internal override void Execute(TransactionContext context) => NodeRules.TryJoinActiveSet(context, this);
 }

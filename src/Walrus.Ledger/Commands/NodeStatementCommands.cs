@@ -11,7 +11,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Root">The root hash of the list.</param>
 /// <param name="Sequence">The list's sequence number, which must be greater than that of the last certified list.</param>
 [Command(61)]
-public sealed partial record AnnounceDenyList(ObjectId Node, Bytes32 Root, ulong Sequence) : Command
+internal sealed partial record AnnounceDenyList(ObjectId Node, Bytes32 Root, ulong Sequence) : Command
 {
     internal override void Execute(TransactionContext context) => DenyListRules.Announce(context, this);
 }
@@ -20,7 +20,7 @@ public sealed partial record AnnounceDenyList(ObjectId Node, Bytes32 Root, ulong
 /// <param name="Node">The node. The sender must be its account.</param>
 /// <param name="Certificate">A certificate signed by a quorum.</param>
 [Command(62)]
-public sealed partial record CertifyDenyList(ObjectId Node, Certificate Certificate) : Command
+internal sealed partial record CertifyDenyList(ObjectId Node, Certificate Certificate) : Command
 {
     internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.DenyListUpdate);
 
@@ -30,7 +30,7 @@ public sealed partial record CertifyDenyList(ObjectId Node, Certificate Certific
 /// <summary>Records that a denied blob is deleted network-wide.</summary>
 /// <param name="Certificate">A certificate with enough weight to include at least one correct node.</param>
 [Command(63)]
-public sealed partial record DeleteDeniedBlob(Certificate Certificate) : Command
+internal sealed partial record DeleteDeniedBlob(Certificate Certificate) : Command
 {
     internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.DenyListedBlobDeleted);
 
@@ -41,7 +41,7 @@ public sealed partial record DeleteDeniedBlob(Certificate Certificate) : Command
 /// <param name="Node">The node. The sender must be its account.</param>
 /// <param name="Certificate">A certificate signed by a quorum.</param>
 [Command(64)]
-public sealed partial record UpdateProtocolVersion(ObjectId Node, Certificate Certificate) : Command
+internal sealed partial record UpdateProtocolVersion(ObjectId Node, Certificate Certificate) : Command
 {
     internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.ProtocolVersion);
 
@@ -57,7 +57,7 @@ public sealed partial record UpdateProtocolVersion(ObjectId Node, Certificate Ce
 /// <param name="EndingCheckpoint">The checkpoint of the event stream at which the blob ends.</param>
 /// <param name="Epoch">The current epoch.</param>
 [Command(66)]
-public sealed partial record AttestEventBlob(
+internal sealed partial record AttestEventBlob(
     ObjectId Node, BlobId BlobId, Bytes32 RootHash, ulong Size, byte EncodingType, ulong EndingCheckpoint, Epoch Epoch) : Command
 {
     internal override ushort CreatedObjects => 1;

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Capacity">The capacity in encoded bytes.</param>
 /// <param name="Epochs">The number of epochs, including the current epoch.</param>
 [Command(40)]
-public sealed partial record CreatePool(ulong Capacity, uint Epochs) : Command
+internal sealed partial record CreatePool(ulong Capacity, uint Epochs) : Command
 {
     internal override ushort CreatedObjects => 2;
 
@@ -18,7 +18,7 @@ public sealed partial record CreatePool(ulong Capacity, uint Epochs) : Command
 /// <summary>Creates a storage pool from a reservation.</summary>
 /// <param name="Reservation">The reservation, which must cover the current epoch. The pool takes all of it.</param>
 [Command(41)]
-public sealed partial record CreatePoolWithReservation(ObjectArgument Reservation) : Command
+internal sealed partial record CreatePoolWithReservation(ObjectArgument Reservation) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -29,7 +29,7 @@ public sealed partial record CreatePoolWithReservation(ObjectArgument Reservatio
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
 /// <param name="Epochs">The number of epochs to add.</param>
 [Command(46)]
-public sealed partial record ExtendPool(PoolArgument Pool, uint Epochs) : Command
+internal sealed partial record ExtendPool(PoolArgument Pool, uint Epochs) : Command
 {
     internal override void Execute(TransactionContext context) => StoragePoolRules.Extend(context, this);
 }
@@ -38,7 +38,7 @@ public sealed partial record ExtendPool(PoolArgument Pool, uint Epochs) : Comman
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
 /// <param name="Bytes">Encoded bytes to add.</param>
 [Command(47)]
-public sealed partial record IncreasePool(PoolArgument Pool, ulong Bytes) : Command
+internal sealed partial record IncreasePool(PoolArgument Pool, ulong Bytes) : Command
 {
     internal override void Execute(TransactionContext context) => StoragePoolRules.Increase(context, this);
 }
@@ -47,7 +47,7 @@ public sealed partial record IncreasePool(PoolArgument Pool, ulong Bytes) : Comm
 /// <param name="Pool">The pool, which the sender must own.</param>
 /// <param name="Reservation">The reservation, which is consumed.</param>
 [Command(48)]
-public sealed partial record IncreasePoolWithReservation(ObjectArgument Pool, ObjectArgument Reservation) : Command
+internal sealed partial record IncreasePoolWithReservation(ObjectArgument Pool, ObjectArgument Reservation) : Command
 {
     internal override void Execute(TransactionContext context) => StoragePoolRules.IncreaseWithReservation(context, this);
 }
@@ -56,7 +56,7 @@ public sealed partial record IncreasePoolWithReservation(ObjectArgument Pool, Ob
 /// <param name="Pool">The pool, which the sender must own.</param>
 /// <param name="Bytes">Encoded bytes to take out.</param>
 [Command(49)]
-public sealed partial record DecreasePool(ObjectArgument Pool, ulong Bytes) : Command
+internal sealed partial record DecreasePool(ObjectArgument Pool, ulong Bytes) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -67,7 +67,7 @@ public sealed partial record DecreasePool(ObjectArgument Pool, ulong Bytes) : Co
 /// <param name="Pool">The pool, which the sender must own.</param>
 /// <param name="Percent">The percentage of the unused capacity to take out. The result is rounded down.</param>
 [Command(50)]
-public sealed partial record DecreasePoolByPercent(ObjectArgument Pool, byte Percent) : Command
+internal sealed partial record DecreasePoolByPercent(ObjectArgument Pool, byte Percent) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -77,7 +77,7 @@ public sealed partial record DecreasePoolByPercent(ObjectArgument Pool, byte Per
 /// <summary>Destroys an empty pool and returns its reservation to the owner.</summary>
 /// <param name="Pool">The pool, which the sender must own.</param>
 [Command(51)]
-public sealed partial record DestroyPool(ObjectArgument Pool) : Command
+internal sealed partial record DestroyPool(ObjectArgument Pool) : Command
 {
     internal override void Execute(TransactionContext context) => StoragePoolRules.Destroy(context, this);
 }
@@ -85,7 +85,7 @@ public sealed partial record DestroyPool(ObjectArgument Pool) : Command
 /// <summary>Turns a pool into a public bucket, with a capability for the sender.</summary>
 /// <param name="Pool">The pool, which the sender must own.</param>
 [Command(58)]
-public sealed partial record CreateBucket(ObjectArgument Pool) : Command
+internal sealed partial record CreateBucket(ObjectArgument Pool) : Command
 {
     internal override ushort CreatedObjects => 2;
 

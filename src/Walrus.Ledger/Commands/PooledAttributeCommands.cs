@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Commands;
 /// <summary>Changes the attributes of a pooled blob.</summary>
 /// <param name="Pool">The pool, which the sender must own.</param>
 /// <param name="BlobId">The id of the blob in the pool.</param>
-public abstract record PooledAttributeCommand(ObjectArgument Pool, BlobId BlobId) : Command
+internal abstract record PooledAttributeCommand(ObjectArgument Pool, BlobId BlobId) : Command
 {
     private protected abstract Func<BlobAttributes?, BlobAttributes?> Change { get; }
 
@@ -21,7 +21,7 @@ public abstract record PooledAttributeCommand(ObjectArgument Pool, BlobId BlobId
 /// <param name="BlobId">The id of the blob in the pool.</param>
 /// <param name="Attributes">The attribute names and values.</param>
 [Command(52)]
-public sealed partial record AddPooledAttributes(ObjectArgument Pool, BlobId BlobId, BlobAttributes Attributes)
+internal sealed partial record AddPooledAttributes(ObjectArgument Pool, BlobId BlobId, BlobAttributes Attributes)
     : PooledAttributeCommand(Pool, BlobId)
 {
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Add(Attributes);
@@ -32,7 +32,7 @@ public sealed partial record AddPooledAttributes(ObjectArgument Pool, BlobId Blo
 /// <param name="BlobId">The id of the blob in the pool.</param>
 /// <param name="Attributes">The attribute names and values.</param>
 [Command(53)]
-public sealed partial record ReplacePooledAttributes(ObjectArgument Pool, BlobId BlobId, BlobAttributes Attributes)
+internal sealed partial record ReplacePooledAttributes(ObjectArgument Pool, BlobId BlobId, BlobAttributes Attributes)
     : PooledAttributeCommand(Pool, BlobId)
 {
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Replace(Attributes);
@@ -42,7 +42,7 @@ public sealed partial record ReplacePooledAttributes(ObjectArgument Pool, BlobId
 /// <param name="Pool">The pool, which the sender must own.</param>
 /// <param name="BlobId">The id of the blob in the pool.</param>
 [Command(54)]
-public sealed partial record TakePooledAttributes(ObjectArgument Pool, BlobId BlobId)
+internal sealed partial record TakePooledAttributes(ObjectArgument Pool, BlobId BlobId)
     : PooledAttributeCommand(Pool, BlobId)
 {
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Take;
@@ -54,7 +54,7 @@ public sealed partial record TakePooledAttributes(ObjectArgument Pool, BlobId Bl
 /// <param name="Key">The name.</param>
 /// <param name="Value">The value.</param>
 [Command(55)]
-public sealed partial record SetPooledAttribute(ObjectArgument Pool, BlobId BlobId, string Key, string Value)
+internal sealed partial record SetPooledAttribute(ObjectArgument Pool, BlobId BlobId, string Key, string Value)
     : PooledAttributeCommand(Pool, BlobId)
 {
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Set(Key, Value);
@@ -65,7 +65,7 @@ public sealed partial record SetPooledAttribute(ObjectArgument Pool, BlobId Blob
 /// <param name="BlobId">The id of the blob in the pool.</param>
 /// <param name="Key">The name.</param>
 [Command(56)]
-public sealed partial record RemovePooledAttribute(ObjectArgument Pool, BlobId BlobId, string Key)
+internal sealed partial record RemovePooledAttribute(ObjectArgument Pool, BlobId BlobId, string Key)
     : PooledAttributeCommand(Pool, BlobId)
 {
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.Remove(Key);
@@ -76,7 +76,7 @@ public sealed partial record RemovePooledAttribute(ObjectArgument Pool, BlobId B
 /// <param name="BlobId">The id of the blob in the pool.</param>
 /// <param name="Key">The name.</param>
 [Command(57)]
-public sealed partial record RemovePooledAttributeIfPresent(ObjectArgument Pool, BlobId BlobId, string Key)
+internal sealed partial record RemovePooledAttributeIfPresent(ObjectArgument Pool, BlobId BlobId, string Key)
     : PooledAttributeCommand(Pool, BlobId)
 {
     private protected override Func<BlobAttributes?, BlobAttributes?> Change => AttributeChanges.RemoveIfPresent(Key);

@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="EncodingType">The encoding type, which must be 1.</param>
 /// <param name="Deletable">Whether the blob may be deleted before the pool expires.</param>
 [Command(42)]
-public sealed partial record RegisterPooledBlob(
+internal sealed partial record RegisterPooledBlob(
     PoolArgument Pool, BlobId BlobId, Bytes32 RootHash, ulong Size, byte EncodingType, bool Deletable) : Command
 {
     internal override ushort CreatedObjects => 1;
@@ -27,7 +27,7 @@ public sealed partial record RegisterPooledBlob(
 /// <param name="BlobId">The id of the blob in the pool.</param>
 /// <param name="Certificate">A certificate from the committee of the current epoch.</param>
 [Command(43)]
-public sealed partial record CertifyPooledBlob(PoolArgument Pool, BlobId BlobId, Certificate Certificate) : Command
+internal sealed partial record CertifyPooledBlob(PoolArgument Pool, BlobId BlobId, Certificate Certificate) : Command
 {
     internal override (Certificate Certificate, IntentType Type)? Evidence => (Certificate, IntentType.StorageConfirmation);
 
@@ -38,7 +38,7 @@ public sealed partial record CertifyPooledBlob(PoolArgument Pool, BlobId BlobId,
 /// <param name="Pool">The pool, or the bucket with its capability.</param>
 /// <param name="BlobId">The id of the blob in the pool.</param>
 [Command(44)]
-public sealed partial record DeletePooledBlob(PoolArgument Pool, BlobId BlobId) : Command
+internal sealed partial record DeletePooledBlob(PoolArgument Pool, BlobId BlobId) : Command
 {
     internal override void Execute(TransactionContext context) => PooledBlobRules.Delete(context, this);
 }
@@ -47,7 +47,7 @@ public sealed partial record DeletePooledBlob(PoolArgument Pool, BlobId BlobId) 
 /// <param name="Pool">The pool, which the sender must own.</param>
 /// <param name="BlobId">The id of the blob in the pool.</param>
 [Command(45)]
-public sealed partial record BurnExpiredPooledBlob(ObjectArgument Pool, BlobId BlobId) : Command
+internal sealed partial record BurnExpiredPooledBlob(ObjectArgument Pool, BlobId BlobId) : Command
 {
     internal override void Execute(TransactionContext context) => PooledBlobRules.BurnExpired(context, this);
 }

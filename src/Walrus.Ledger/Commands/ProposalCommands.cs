@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Change">The proposed change.</param>
 /// <param name="Earliest">The earliest epoch in which the change may take effect. The time lock may delay it further.</param>
 [Command(117)]
-public sealed partial record ProposeChange(ObjectId Node, GovernedChange Change, Epoch Earliest) : Command
+internal sealed partial record ProposeChange(ObjectId Node, GovernedChange Change, Epoch Earliest) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -25,7 +25,7 @@ public sealed partial record ProposeChange(ObjectId Node, GovernedChange Change,
 /// <param name="Proposal">The proposal.</param>
 /// <param name="Support">Whether the vote is in favor.</param>
 [Command(118)]
-public sealed partial record VoteOnChange(ObjectId Node, ObjectId Proposal, bool Support) : Command
+internal sealed partial record VoteOnChange(ObjectId Node, ObjectId Proposal, bool Support) : Command
 {
     internal override void Execute(TransactionContext context) => ProposalRules.VoteAsNode(context, this);
 }
@@ -35,7 +35,7 @@ public sealed partial record VoteOnChange(ObjectId Node, ObjectId Proposal, bool
 /// <param name="Proposal">The proposal.</param>
 /// <param name="Support">Whether the vote is in favor.</param>
 [Command(119)]
-public sealed partial record VoteWithStake(ObjectArgument Position, ObjectId Proposal, bool Support) : Command
+internal sealed partial record VoteWithStake(ObjectArgument Position, ObjectId Proposal, bool Support) : Command
 {
     internal override void Execute(TransactionContext context) => ProposalRules.VoteAsHolder(context, this);
 }

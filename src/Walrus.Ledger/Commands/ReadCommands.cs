@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Gateway">The account of the gateway that settles the channel.</param>
 /// <param name="Amount">The amount in FROST.</param>
 [Command(130)]
-public sealed partial record DepositForReads(Address Gateway, ulong Amount) : Command
+internal sealed partial record DepositForReads(Address Gateway, ulong Amount) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -20,7 +20,7 @@ public sealed partial record DepositForReads(Address Gateway, ulong Amount) : Co
 /// <param name="Vouchers">The latest voucher of each reader.</param>
 /// <param name="Served">The bytes that each node served, ordered by node id.</param>
 [Command(131)]
-public sealed partial record SettleReads(ImmutableArray<SignedVoucher> Vouchers, ImmutableArray<ServedBytes> Served) : Command
+internal sealed partial record SettleReads(ImmutableArray<SignedVoucher> Vouchers, ImmutableArray<ServedBytes> Served) : Command
 {
     internal override void Execute(TransactionContext context) => ReadRules.Settle(context, this);
 }
@@ -28,7 +28,7 @@ public sealed partial record SettleReads(ImmutableArray<SignedVoucher> Vouchers,
 /// <summary>Starts closing a channel so that its balance can be withdrawn. The gateway still has a full epoch to settle.</summary>
 /// <param name="Gateway">The account of the gateway that settles the channel.</param>
 [Command(132)]
-public sealed partial record CloseReadChannel(Address Gateway) : Command
+internal sealed partial record CloseReadChannel(Address Gateway) : Command
 {
     internal override void Execute(TransactionContext context) => ReadRules.Close(context, this);
 }
@@ -36,7 +36,7 @@ public sealed partial record CloseReadChannel(Address Gateway) : Command
 /// <summary>Withdraws the balance of a channel whose closing delay has passed.</summary>
 /// <param name="Gateway">The account of the gateway that settles the channel.</param>
 [Command(133)]
-public sealed partial record WithdrawReadBalance(Address Gateway) : Command
+internal sealed partial record WithdrawReadBalance(Address Gateway) : Command
 {
     internal override void Execute(TransactionContext context) => ReadRules.Withdraw(context, this);
 }

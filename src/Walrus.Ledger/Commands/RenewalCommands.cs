@@ -12,7 +12,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="SharedBlob">The shared blob.</param>
 /// <param name="ExpectedEnd">The end epoch that the blob must currently have.</param>
 [Command(35)]
-public sealed partial record RenewSharedBlob(ObjectId SharedBlob, Epoch ExpectedEnd) : Command
+internal sealed partial record RenewSharedBlob(ObjectId SharedBlob, Epoch ExpectedEnd) : Command
 {
     internal override Feature? RequiredFeature => Feature.AssuredRenewals;
 
@@ -28,7 +28,7 @@ public sealed partial record RenewSharedBlob(ObjectId SharedBlob, Epoch Expected
 /// <param name="Epochs">The number of epochs to add.</param>
 /// <param name="MaxPrice">The highest storage price that the sender accepts, in FROST per unit and epoch.</param>
 [Command(36)]
-public sealed partial record RenewBlob(ObjectId Blob, Epoch ExpectedEnd, uint Epochs, ulong MaxPrice) : Command
+internal sealed partial record RenewBlob(ObjectId Blob, Epoch ExpectedEnd, uint Epochs, ulong MaxPrice) : Command
 {
     internal override Feature? RequiredFeature => Feature.AssuredRenewals;
 

@@ -12,7 +12,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Node">The member.</param>
 /// <param name="Epoch">The current epoch. A longer repair must be declared again in each epoch.</param>
 [Command(124)]
-public sealed partial record DeclareRepair(ObjectId Node, Epoch Epoch) : Command
+internal sealed partial record DeclareRepair(ObjectId Node, Epoch Epoch) : Command
 {
     internal override Feature? RequiredFeature => Feature.DeclaredRepairs;
 

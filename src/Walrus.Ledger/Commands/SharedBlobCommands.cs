@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Commands;
 /// <summary>Permanently shares a blob by wrapping it in a new shared object.</summary>
 /// <param name="Blob">The blob object.</param>
 [Command(32)]
-public sealed partial record ShareBlob(ObjectArgument Blob) : Command
+internal sealed partial record ShareBlob(ObjectArgument Blob) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -18,7 +18,7 @@ public sealed partial record ShareBlob(ObjectArgument Blob) : Command
 /// <param name="SharedBlob">The shared blob.</param>
 /// <param name="Amount">The amount in FROST.</param>
 [Command(33)]
-public sealed partial record FundSharedBlob(ObjectArgument SharedBlob, ulong Amount) : Command
+internal sealed partial record FundSharedBlob(ObjectArgument SharedBlob, ulong Amount) : Command
 {
     internal override void Execute(TransactionContext context) => SharedBlobRules.Fund(context, this);
 }
@@ -27,7 +27,7 @@ public sealed partial record FundSharedBlob(ObjectArgument SharedBlob, ulong Amo
 /// <param name="SharedBlob">The shared blob.</param>
 /// <param name="Epochs">The number of epochs to add.</param>
 [Command(34)]
-public sealed partial record ExtendSharedBlob(ObjectArgument SharedBlob, uint Epochs) : Command
+internal sealed partial record ExtendSharedBlob(ObjectArgument SharedBlob, uint Epochs) : Command
 {
     internal override void Execute(TransactionContext context) => SharedBlobRules.Extend(context, this);
 }

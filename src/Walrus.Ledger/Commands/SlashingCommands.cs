@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Candidate">The node whose commission is to be burned.</param>
 /// <param name="Voter">The voting member. The sender must be its governance authority.</param>
 [Command(97)]
-public sealed partial record VoteForSlashing(ObjectArgument Candidate, ObjectArgument Voter) : Command
+internal sealed partial record VoteForSlashing(ObjectArgument Candidate, ObjectArgument Voter) : Command
 {
     internal override void Execute(TransactionContext context) => SlashingRules.Vote(context, this);
 }
@@ -16,7 +16,7 @@ public sealed partial record VoteForSlashing(ObjectArgument Candidate, ObjectArg
 /// <summary>Burns a node's commission. A quorum must have voted to slash the node in this epoch.</summary>
 /// <param name="Candidate">The node whose commission is to be burned.</param>
 [Command(98)]
-public sealed partial record ExecuteSlashing(ObjectArgument Candidate) : Command
+internal sealed partial record ExecuteSlashing(ObjectArgument Candidate) : Command
 {
     internal override void Execute(TransactionContext context) => SlashingRules.Execute(context, this);
 }
@@ -24,7 +24,7 @@ public sealed partial record ExecuteSlashing(ObjectArgument Candidate) : Command
 /// <summary>Removes any slashing votes that are left from a past epoch.</summary>
 /// <param name="Candidate">The node that the votes were against.</param>
 [Command(99)]
-public sealed partial record CleanUpSlashing(ObjectArgument Candidate) : Command
+internal sealed partial record CleanUpSlashing(ObjectArgument Candidate) : Command
 {
     internal override void Execute(TransactionContext context) => SlashingRules.CleanUp(context, this);
 }

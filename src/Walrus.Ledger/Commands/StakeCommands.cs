@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Node">The node.</param>
 /// <param name="Amount">The amount in FROST, which must be at least one WAL.</param>
 [Command(90)]
-public sealed partial record StakeWal(ObjectArgument Node, ulong Amount) : Command
+internal sealed partial record StakeWal(ObjectArgument Node, ulong Amount) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -20,7 +20,7 @@ public sealed partial record StakeWal(ObjectArgument Node, ulong Amount) : Comma
 /// <summary>Requests the withdrawal of a stake, which takes effect as soon as the node's committee no longer depends on it.</summary>
 /// <param name="Stake">A stake that the sender owns.</param>
 [Command(91)]
-public sealed partial record RequestWithdrawal(ObjectArgument Stake) : Command
+internal sealed partial record RequestWithdrawal(ObjectArgument Stake) : Command
 {
     internal override void Execute(TransactionContext context) => StakeRules.RequestWithdrawal(context, this);
 }
@@ -30,7 +30,7 @@ public sealed partial record RequestWithdrawal(ObjectArgument Stake) : Command
 /// </summary>
 /// <param name="Stake">A stake that the sender owns.</param>
 [Command(92)]
-public sealed partial record WithdrawStake(ObjectArgument Stake) : Command
+internal sealed partial record WithdrawStake(ObjectArgument Stake) : Command
 {
     internal override void Execute(TransactionContext context) => StakeRules.Withdraw(context, this);
 }
@@ -39,7 +39,7 @@ public sealed partial record WithdrawStake(ObjectArgument Stake) : Command
 /// <param name="Stake">A stake that the sender owns.</param>
 /// <param name="Amount">The amount of the new stake in FROST. Both parts must be at least one WAL.</param>
 [Command(93)]
-public sealed partial record SplitStake(ObjectArgument Stake, ulong Amount) : Command
+internal sealed partial record SplitStake(ObjectArgument Stake, ulong Amount) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -50,7 +50,7 @@ public sealed partial record SplitStake(ObjectArgument Stake, ulong Amount) : Co
 /// <param name="First">The stake that remains. The sender must own it.</param>
 /// <param name="Second">The stake that is consumed. The sender must own it.</param>
 [Command(94)]
-public sealed partial record JoinStake(ObjectArgument First, ObjectArgument Second) : Command
+internal sealed partial record JoinStake(ObjectArgument First, ObjectArgument Second) : Command
 {
     internal override void Execute(TransactionContext context) => StakeRules.Join(context, this);
 }

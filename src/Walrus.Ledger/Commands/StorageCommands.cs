@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Size">The number of encoded bytes to reserve in each epoch.</param>
 /// <param name="EpochsAhead">The number of epochs, including the current epoch.</param>
 [Command(10)]
-public sealed partial record ReserveSpace(ulong Size, uint EpochsAhead) : Command
+internal sealed partial record ReserveSpace(ulong Size, uint EpochsAhead) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -21,7 +21,7 @@ public sealed partial record ReserveSpace(ulong Size, uint EpochsAhead) : Comman
 /// <param name="Start">The first epoch. An epoch in the past is treated as the current epoch.</param>
 /// <param name="End">The end epoch (exclusive).</param>
 [Command(11)]
-public sealed partial record ReserveSpaceFor(ulong Size, Epoch Start, Epoch End) : Command
+internal sealed partial record ReserveSpaceFor(ulong Size, Epoch Start, Epoch End) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -32,7 +32,7 @@ public sealed partial record ReserveSpaceFor(ulong Size, Epoch Start, Epoch End)
 /// <param name="Reservation">The reservation.</param>
 /// <param name="At">The first epoch of the new reservation.</param>
 [Command(12)]
-public sealed partial record SplitByEpoch(ObjectArgument Reservation, Epoch At) : Command
+internal sealed partial record SplitByEpoch(ObjectArgument Reservation, Epoch At) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -43,7 +43,7 @@ public sealed partial record SplitByEpoch(ObjectArgument Reservation, Epoch At) 
 /// <param name="Reservation">The reservation.</param>
 /// <param name="Kept">The number of bytes that the original keeps.</param>
 [Command(13)]
-public sealed partial record SplitBySize(ObjectArgument Reservation, ulong Kept) : Command
+internal sealed partial record SplitBySize(ObjectArgument Reservation, ulong Kept) : Command
 {
     internal override ushort CreatedObjects => 1;
 
@@ -54,7 +54,7 @@ public sealed partial record SplitBySize(ObjectArgument Reservation, ulong Kept)
 /// <param name="First">The reservation that remains.</param>
 /// <param name="Second">The reservation that is consumed.</param>
 [Command(14)]
-public sealed partial record Fuse(ObjectArgument First, ObjectArgument Second) : Command
+internal sealed partial record Fuse(ObjectArgument First, ObjectArgument Second) : Command
 {
     internal override void Execute(TransactionContext context) => ReservationRules.Fuse(context, this);
 }
@@ -63,7 +63,7 @@ public sealed partial record Fuse(ObjectArgument First, ObjectArgument Second) :
 /// <param name="First">The reservation that remains.</param>
 /// <param name="Second">The reservation that is consumed.</param>
 [Command(15)]
-public sealed partial record FuseAmount(ObjectArgument First, ObjectArgument Second) : Command
+internal sealed partial record FuseAmount(ObjectArgument First, ObjectArgument Second) : Command
 {
     internal override void Execute(TransactionContext context) => ReservationRules.FuseAmount(context, this);
 }
@@ -72,7 +72,7 @@ public sealed partial record FuseAmount(ObjectArgument First, ObjectArgument Sec
 /// <param name="First">The reservation that remains.</param>
 /// <param name="Second">The reservation that is consumed.</param>
 [Command(16)]
-public sealed partial record FusePeriods(ObjectArgument First, ObjectArgument Second) : Command
+internal sealed partial record FusePeriods(ObjectArgument First, ObjectArgument Second) : Command
 {
     internal override void Execute(TransactionContext context) => ReservationRules.FusePeriods(context, this);
 }
@@ -80,7 +80,7 @@ public sealed partial record FusePeriods(ObjectArgument First, ObjectArgument Se
 /// <summary>Destroys a reservation. There is no refund, and its capacity still counts as used.</summary>
 /// <param name="Reservation">The reservation.</param>
 [Command(17)]
-public sealed partial record DestroyReservation(ObjectArgument Reservation) : Command
+internal sealed partial record DestroyReservation(ObjectArgument Reservation) : Command
 {
     internal override void Execute(TransactionContext context) => ReservationRules.Destroy(context, this);
 }

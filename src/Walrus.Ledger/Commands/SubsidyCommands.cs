@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Amount">The amount in FROST.</param>
 /// <param name="Epochs">The number of epochs, including the current epoch.</param>
 [Command(70)]
-public sealed partial record AddSubsidy(ulong Amount, uint Epochs) : Command
+internal sealed partial record AddSubsidy(ulong Amount, uint Epochs) : Command
 {
     internal override void Execute(TransactionContext context) => SubsidyRules.Add(context, this);
 }
@@ -17,7 +17,7 @@ public sealed partial record AddSubsidy(ulong Amount, uint Epochs) : Command
 /// <summary>Adds FROST to the reward buckets of the next epochs.</summary>
 /// <param name="Amounts">The FROST for each epoch, starting with the current epoch.</param>
 [Command(71)]
-public sealed partial record AddPerEpochSubsidies(ImmutableArray<ulong> Amounts) : Command
+internal sealed partial record AddPerEpochSubsidies(ImmutableArray<ulong> Amounts) : Command
 {
     internal override void Execute(TransactionContext context) => SubsidyRules.AddPerEpoch(context, this);
 }
@@ -25,14 +25,14 @@ public sealed partial record AddPerEpochSubsidies(ImmutableArray<ulong> Amounts)
 /// <summary>Transfers FROST to the subsidy pool.</summary>
 /// <param name="Amount">The amount in FROST.</param>
 [Command(72)]
-public sealed partial record FundSubsidyPool(ulong Amount) : Command
+internal sealed partial record FundSubsidyPool(ulong Amount) : Command
 {
     internal override void Execute(TransactionContext context) => SubsidyRules.Fund(context, this);
 }
 
 /// <summary>Pays the subsidies that are due from the subsidy pool.</summary>
 [Command(73)]
-public sealed partial record ProcessSubsidies : Command
+internal sealed partial record ProcessSubsidies : Command
 {
     internal override void Execute(TransactionContext context) => SubsidyRules.Process(context);
 }
@@ -41,7 +41,7 @@ public sealed partial record ProcessSubsidies : Command
 /// <param name="Capability">The administrator's capability, which the sender must own.</param>
 /// <param name="Rates">The rates.</param>
 [Command(74)]
-public sealed partial record SetSubsidyRates(ObjectArgument Capability, SubsidyRates Rates) : Command
+internal sealed partial record SetSubsidyRates(ObjectArgument Capability, SubsidyRates Rates) : Command
 {
     internal override void Execute(TransactionContext context) => SubsidyRules.SetRates(context, this);
 }

@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Node">The node. The sender must hold its governance authority.</param>
 /// <param name="Digest">The digest of the code.</param>
 [Command(110)]
-public sealed partial record VoteUpgrade(ObjectId Node, Bytes32 Digest) : Command
+internal sealed partial record VoteUpgrade(ObjectId Node, Bytes32 Digest) : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.Vote(context, this);
 }
@@ -17,7 +17,7 @@ public sealed partial record VoteUpgrade(ObjectId Node, Bytes32 Digest) : Comman
 /// <summary>Authorizes a code upgrade that a quorum voted for in this epoch.</summary>
 /// <param name="Digest">The digest of the code.</param>
 [Command(111)]
-public sealed partial record AuthorizeUpgrade(Bytes32 Digest) : Command
+internal sealed partial record AuthorizeUpgrade(Bytes32 Digest) : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.Authorize(context, this);
 }
@@ -25,14 +25,14 @@ public sealed partial record AuthorizeUpgrade(Bytes32 Digest) : Command
 /// <summary>Records an authorized code upgrade as published. Its package id is derived from the digest and version.</summary>
 /// <param name="Digest">The digest of the code.</param>
 [Command(112)]
-public sealed partial record CommitUpgrade(Bytes32 Digest) : Command
+internal sealed partial record CommitUpgrade(Bytes32 Digest) : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.Commit(context, this);
 }
 
 /// <summary>Migrates the state to the version of the committed code.</summary>
 [Command(113)]
-public sealed partial record MigrateUpgrade : Command
+internal sealed partial record MigrateUpgrade : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.Migrate(context);
 }
@@ -41,7 +41,7 @@ public sealed partial record MigrateUpgrade : Command
 /// <param name="Capability">The emergency upgrade capability, which the sender must own.</param>
 /// <param name="Digest">The digest of the code.</param>
 [Command(114)]
-public sealed partial record EmergencyUpgrade(ObjectArgument Capability, Bytes32 Digest) : Command
+internal sealed partial record EmergencyUpgrade(ObjectArgument Capability, Bytes32 Digest) : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.Emergency(context, this);
 }
@@ -49,7 +49,7 @@ public sealed partial record EmergencyUpgrade(ObjectArgument Capability, Bytes32
 /// <summary>Removes the votes for a code upgrade that can no longer be authorized.</summary>
 /// <param name="Digest">The digest of the code.</param>
 [Command(115)]
-public sealed partial record CleanUpUpgrade(Bytes32 Digest) : Command
+internal sealed partial record CleanUpUpgrade(Bytes32 Digest) : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.CleanUp(context, this);
 }
@@ -57,7 +57,7 @@ public sealed partial record CleanUpUpgrade(Bytes32 Digest) : Command
 /// <summary>Permanently destroys a capability.</summary>
 /// <param name="Capability">The capability, which the sender must own.</param>
 [Command(116)]
-public sealed partial record BurnCapability(ObjectArgument Capability) : Command
+internal sealed partial record BurnCapability(ObjectArgument Capability) : Command
 {
     internal override void Execute(TransactionContext context) => UpgradeRules.BurnCapability(context, this);
 }

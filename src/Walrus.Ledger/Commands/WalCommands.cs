@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Commands;
 /// <param name="Recipient">The receiving account.</param>
 /// <param name="Amount">The amount in FROST.</param>
 [Command(0)]
-public sealed partial record TransferWal(Address Recipient, ulong Amount) : Command
+internal sealed partial record TransferWal(Address Recipient, ulong Amount) : Command
 {
     internal override void Execute(TransactionContext context) => WalRules.Transfer(context, this);
 }
@@ -19,7 +19,7 @@ public sealed partial record TransferWal(Address Recipient, ulong Amount) : Comm
 /// <param name="Object">An object that the sender owns.</param>
 /// <param name="Recipient">The new owner.</param>
 [Command(1)]
-public sealed partial record TransferObject(ObjectArgument Object, Address Recipient) : Command
+internal sealed partial record TransferObject(ObjectArgument Object, Address Recipient) : Command
 {
     internal override void Execute(TransactionContext context) => OwnershipRules.Transfer(context, this);
 }
@@ -27,7 +27,7 @@ public sealed partial record TransferObject(ObjectArgument Object, Address Recip
 /// <summary>Burns WAL, which reduces the total supply.</summary>
 /// <param name="Amount">The amount in FROST.</param>
 [Command(2)]
-public sealed partial record BurnWal(ulong Amount) : Command
+internal sealed partial record BurnWal(ulong Amount) : Command
 {
     internal override void Execute(TransactionContext context) => WalRules.Burn(context, this);
 }

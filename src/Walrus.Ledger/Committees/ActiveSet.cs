@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Committees;
 /// <summary>A candidate for selection.</summary>
 /// <param name="Node">The node's id.</param>
 /// <param name="Stake">The node's stake for the coming epoch, in FROST.</param>
-public readonly record struct ActiveSetEntry(ObjectId Node, ulong Stake);
+internal readonly record struct ActiveSetEntry(ObjectId Node, ulong Stake);
 
 /// <summary>The immutable list of candidates for selection. Their order breaks ties (control plane 3.7).</summary>
 internal sealed record ActiveSet(ImmutableArray<ActiveSetEntry> Entries)

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Committees;
 /// <param name="DenyListSequence">The sequence number of the deny list, initially zero.</param>
 /// <param name="DenyListSize">The total encoded size of the blobs in the deny list.</param>
 /// <param name="Attested">The node's latest attestation of an event blob, if any.</param>
-public sealed record CapabilityState(Bytes32 DenyListRoot, ulong DenyListSequence, ulong DenyListSize, EventBlobAttestation? Attested)
+internal sealed record CapabilityState(Bytes32 DenyListRoot, ulong DenyListSequence, ulong DenyListSize, EventBlobAttestation? Attested)
 {
     internal static readonly CapabilityState Initial = new(default, 0, 0, null);
 
@@ -36,4 +36,4 @@ public sealed record CapabilityState(Bytes32 DenyListRoot, ulong DenyListSequenc
 /// <summary>A node's attestation of an event blob.</summary>
 /// <param name="Checkpoint">The checkpoint at which the blob ends.</param>
 /// <param name="Epoch">The epoch of the attestation.</param>
-public readonly record struct EventBlobAttestation(ulong Checkpoint, Epoch Epoch);
+internal readonly record struct EventBlobAttestation(ulong Checkpoint, Epoch Epoch);

@@ -6,7 +6,7 @@ using Walrus.Core.Signatures;
 namespace Walrus.Ledger.Committees;
 
 /// <summary>Verifies that nodes possess the keys that they register. It must be deterministic, so that all replicas agree.</summary>
-public interface IPossessionVerifier
+internal interface IPossessionVerifier
 {
     /// <summary>
     /// Whether <paramref name="proof"/> (96 bytes) proves the claim in <paramref name="epoch"/>. Never throws for malformed bytes.
@@ -15,7 +15,7 @@ public interface IPossessionVerifier
 }
 
 /// <summary>Verifies BLS proofs of possession.</summary>
-public sealed class BlsPossessionVerifier : IPossessionVerifier
+internal sealed class BlsPossessionVerifier : IPossessionVerifier
 {
     // Caches verified proofs. Ledgers created from the same genesis would otherwise each repeat one pairing per node.
     private static readonly LruCache<(ProofOfPossession Claim, Epoch Epoch), byte[]> Proven = new(capacity: 1024);

@@ -4,7 +4,7 @@ using Walrus.Ledger.Epochs;
 namespace Walrus.Ledger.Committees;
 
 /// <summary>Specifies the committee from which a reader requests slivers.</summary>
-public enum ReadingCommittee
+internal enum ReadingCommittee
 {
     /// <summary>The committee of the current epoch.</summary>
     Current,
@@ -14,7 +14,7 @@ public enum ReadingCommittee
 }
 
 /// <summary>Chooses the committee to read a blob from.</summary>
-public static class ReadingRules
+internal static class ReadingRules
 {
     /// <summary>
     /// Returns the committee that is certain to hold a blob. While shards are being moved, that is the previous committee for blobs that

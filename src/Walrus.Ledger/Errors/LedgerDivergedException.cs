@@ -5,7 +5,7 @@ namespace Walrus.Ledger.Errors;
 /// <summary>
 /// Thrown when a block does not match this ledger's state. The cause is a different history, a different program or a corrupt copy.
 /// </summary>
-public sealed class LedgerDivergedException : ProtocolException
+internal sealed class LedgerDivergedException : ProtocolException
 {
     /// <summary>Creates the exception from the block's height and a description of the first difference.</summary>
     public LedgerDivergedException(ulong height, string difference)

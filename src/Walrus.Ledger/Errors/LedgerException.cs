@@ -3,7 +3,7 @@ using Walrus.Core;
 namespace Walrus.Ledger.Errors;
 
 /// <summary>Thrown when a ledger rule rejects a transaction, a genesis or a proof. The rejected input has no effect.</summary>
-public sealed class LedgerException : ProtocolException
+internal sealed class LedgerException : ProtocolException
 {
     /// <summary>Creates the exception with one of the names in <see cref="Errors.Reason"/>.</summary>
     public LedgerException(string reason) : base(reason) => Reason = reason;

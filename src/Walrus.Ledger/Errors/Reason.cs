@@ -2,7 +2,7 @@ namespace Walrus.Ledger.Errors;
 
 /// <summary>The names of the reasons for which the ledger refuses or aborts a transaction.</summary>
 #pragma warning disable CS1591 // The names come from the specification, which explains each one with its rule.
-public static class Reason
+internal static class Reason
 {
     // Errors in the transaction itself (ledger format).
     public const string EInvalidSignature = nameof(EInvalidSignature);

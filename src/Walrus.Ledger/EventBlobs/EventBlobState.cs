@@ -8,7 +8,7 @@ namespace Walrus.Ledger.EventBlobs;
 /// <summary>An event blob and its end position in the event stream.</summary>
 /// <param name="BlobId">The blob.</param>
 /// <param name="Checkpoint">The checkpoint at which the blob ends.</param>
-public readonly record struct EventBlob(BlobId BlobId, ulong Checkpoint) : IComparable<EventBlob>
+internal readonly record struct EventBlob(BlobId BlobId, ulong Checkpoint) : IComparable<EventBlob>
 {
     /// <inheritdoc/>
     public int CompareTo(EventBlob other) =>
@@ -39,7 +39,7 @@ public readonly record struct EventBlob(BlobId BlobId, ulong Checkpoint) : IComp
 /// <param name="Latest">The most recently certified event blob.</param>
 /// <param name="Candidates">The attesting weight of each blob that has been attested in this epoch but is not certified yet.</param>
 /// <param name="UnpaidBytes">The encoded bytes that event blobs used in this epoch. They may exceed the network's capacity.</param>
-public sealed record EventBlobState(EventBlob? Latest, ImmutableSortedDictionary<EventBlob, int> Candidates, ulong UnpaidBytes)
+internal sealed record EventBlobState(EventBlob? Latest, ImmutableSortedDictionary<EventBlob, int> Candidates, ulong UnpaidBytes)
 {
     internal static readonly EventBlobState Initial = new(null, ImmutableSortedDictionary<EventBlob, int>.Empty, 0);
 

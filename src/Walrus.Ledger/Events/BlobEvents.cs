@@ -11,7 +11,7 @@ namespace Walrus.Ledger.Events;
 /// <param name="Deletable">Whether the owner may delete it.</param>
 /// <param name="ObjectId">The blob object.</param>
 [Event(0)]
-public sealed partial record BlobRegistered(
+internal sealed partial record BlobRegistered(
     Epoch Epoch, BlobId BlobId, ulong Size, byte EncodingType, Epoch EndEpoch, bool Deletable, ObjectId ObjectId) : EventBody;
 
 /// <summary>A blob was certified, or a certified blob was extended.</summary>
@@ -22,7 +22,7 @@ public sealed partial record BlobRegistered(
 /// <param name="ObjectId">The blob object.</param>
 /// <param name="IsExtension">Whether the event reports an extension.</param>
 [Event(1)]
-public sealed partial record BlobCertified(
+internal sealed partial record BlobCertified(
     Epoch Epoch, BlobId BlobId, Epoch EndEpoch, bool Deletable, ObjectId ObjectId, bool IsExtension) : EventBody;
 
 /// <summary>A blob object was deleted.</summary>
@@ -32,27 +32,27 @@ public sealed partial record BlobCertified(
 /// <param name="ObjectId">The blob object.</param>
 /// <param name="WasCertified">Whether the blob object was certified.</param>
 [Event(2)]
-public sealed partial record BlobDeleted(Epoch Epoch, BlobId BlobId, Epoch EndEpoch, ObjectId ObjectId, bool WasCertified) : EventBody;
+internal sealed partial record BlobDeleted(Epoch Epoch, BlobId BlobId, Epoch EndEpoch, ObjectId ObjectId, bool WasCertified) : EventBody;
 
 /// <summary>A blob id was certified as invalid.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="BlobId">The id of the blob.</param>
 [Event(3)]
-public sealed partial record InvalidBlobID(Epoch Epoch, BlobId BlobId) : EventBody;
+internal sealed partial record InvalidBlobID(Epoch Epoch, BlobId BlobId) : EventBody;
 
 /// <summary>A blob object was destroyed by its owner. Nodes keep the data until the object's end epoch.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="BlobId">The id of the blob.</param>
 /// <param name="ObjectId">The blob object.</param>
 [Event(73)]
-public sealed partial record BlobBurned(Epoch Epoch, BlobId BlobId, ObjectId ObjectId) : EventBody;
+internal sealed partial record BlobBurned(Epoch Epoch, BlobId BlobId, ObjectId ObjectId) : EventBody;
 
 /// <summary>The attributes of a blob were changed.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="BlobId">The id of the blob.</param>
 /// <param name="ObjectId">The blob object.</param>
 [Event(74)]
-public sealed partial record BlobAttributesChanged(Epoch Epoch, BlobId BlobId, ObjectId ObjectId) : EventBody;
+internal sealed partial record BlobAttributesChanged(Epoch Epoch, BlobId BlobId, ObjectId ObjectId) : EventBody;
 
 /// <summary>A blob was turned into a shared blob.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -60,7 +60,7 @@ public sealed partial record BlobAttributesChanged(Epoch Epoch, BlobId BlobId, O
 /// <param name="ObjectId">The blob object.</param>
 /// <param name="SharedObjectId">The shared object that wraps it.</param>
 [Event(75)]
-public sealed partial record BlobShared(Epoch Epoch, BlobId BlobId, ObjectId ObjectId, ObjectId SharedObjectId) : EventBody;
+internal sealed partial record BlobShared(Epoch Epoch, BlobId BlobId, ObjectId ObjectId, ObjectId SharedObjectId) : EventBody;
 
 /// <summary>Funds were added to a shared blob.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -68,4 +68,4 @@ public sealed partial record BlobShared(Epoch Epoch, BlobId BlobId, ObjectId Obj
 /// <param name="Sender">The account that paid.</param>
 /// <param name="Amount">The amount in FROST.</param>
 [Event(76)]
-public sealed partial record SharedBlobFunded(Epoch Epoch, ObjectId SharedObjectId, Address Sender, ulong Amount) : EventBody;
+internal sealed partial record SharedBlobFunded(Epoch Epoch, ObjectId SharedObjectId, Address Sender, ulong Amount) : EventBody;

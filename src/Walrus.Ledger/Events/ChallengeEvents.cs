@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Events;
 /// <param name="Round">The round.</param>
 /// <param name="Node">The node.</param>
 [Event(116)]
-public sealed partial record ChallengeNonceRevealed(Epoch Epoch, byte Round, ObjectId Node) : EventBody;
+internal sealed partial record ChallengeNonceRevealed(Epoch Epoch, byte Round, ObjectId Node) : EventBody;
 
 /// <summary>A round of a storage challenge was opened.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Events;
 /// <param name="SequenceNumber">The sequence number of the list.</param>
 /// <param name="NodeId">The node.</param>
 [Event(15)]
-public sealed partial record RegisterDenyListUpdate(Epoch Epoch, Bytes32 Root, ulong SequenceNumber, ObjectId NodeId) : EventBody;
+internal sealed partial record RegisterDenyListUpdate(Epoch Epoch, Bytes32 Root, ulong SequenceNumber, ObjectId NodeId) : EventBody;
 
 /// <summary>A node's deny list was certified.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -16,10 +16,10 @@ public sealed partial record RegisterDenyListUpdate(Epoch Epoch, Bytes32 Root, u
 /// <param name="SequenceNumber">The sequence number of the list.</param>
 /// <param name="NodeId">The node.</param>
 [Event(16)]
-public sealed partial record DenyListUpdate(Epoch Epoch, Bytes32 Root, ulong SequenceNumber, ObjectId NodeId) : EventBody;
+internal sealed partial record DenyListUpdate(Epoch Epoch, Bytes32 Root, ulong SequenceNumber, ObjectId NodeId) : EventBody;
 
 /// <summary>A denied blob was deleted network-wide.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="BlobId">The id of the blob.</param>
 [Event(17)]
-public sealed partial record DenyListBlobDeleted(Epoch Epoch, BlobId BlobId) : EventBody;
+internal sealed partial record DenyListBlobDeleted(Epoch Epoch, BlobId BlobId) : EventBody;

@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Events;
 /// <param name="TransactionDigest">The transaction that emitted the event.</param>
 /// <param name="EventIndex">The event's index within the transaction.</param>
 [BcsRecord]
-public readonly partial record struct EventId(TransactionDigest TransactionDigest, uint EventIndex) : IBcs<EventId>;
+internal readonly partial record struct EventId(TransactionDigest TransactionDigest, uint EventIndex) : IBcs<EventId>;
 
 /// <summary>An event's id and its zero-based position in the event stream.</summary>
 internal readonly record struct EventPlace(EventId Id, ulong Position);

@@ -7,14 +7,14 @@ namespace Walrus.Ledger.Events;
 /// <param name="StoragePoolId">The pool.</param>
 /// <param name="CapacityBytes">The new capacity in encoded bytes.</param>
 [Event(100)]
-public sealed partial record StoragePoolResized(Epoch Epoch, ObjectId StoragePoolId, ulong CapacityBytes) : EventBody;
+internal sealed partial record StoragePoolResized(Epoch Epoch, ObjectId StoragePoolId, ulong CapacityBytes) : EventBody;
 
 /// <summary>An empty pool was destroyed, and its reservation was returned to the owner.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="StoragePoolId">The pool.</param>
 /// <param name="ReservationId">The reservation that the pool contained.</param>
 [Event(101)]
-public sealed partial record StoragePoolDestroyed(Epoch Epoch, ObjectId StoragePoolId, ObjectId ReservationId) : EventBody;
+internal sealed partial record StoragePoolDestroyed(Epoch Epoch, ObjectId StoragePoolId, ObjectId ReservationId) : EventBody;
 
 /// <summary>A blob was removed from an expired pool.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -22,7 +22,7 @@ public sealed partial record StoragePoolDestroyed(Epoch Epoch, ObjectId StorageP
 /// <param name="ObjectId">The pooled blob.</param>
 /// <param name="StoragePoolId">The pool.</param>
 [Event(102)]
-public sealed partial record PooledBlobBurned(Epoch Epoch, BlobId BlobId, ObjectId ObjectId, ObjectId StoragePoolId) : EventBody;
+internal sealed partial record PooledBlobBurned(Epoch Epoch, BlobId BlobId, ObjectId ObjectId, ObjectId StoragePoolId) : EventBody;
 
 /// <summary>A pool became a bucket.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -30,4 +30,4 @@ public sealed partial record PooledBlobBurned(Epoch Epoch, BlobId BlobId, Object
 /// <param name="StoragePoolId">The pool.</param>
 /// <param name="CapabilityId">The capability that controls the bucket.</param>
 [Event(103)]
-public sealed partial record BlobBucketCreated(Epoch Epoch, ObjectId BucketId, ObjectId StoragePoolId, ObjectId CapabilityId) : EventBody;
+internal sealed partial record BlobBucketCreated(Epoch Epoch, ObjectId BucketId, ObjectId StoragePoolId, ObjectId CapabilityId) : EventBody;

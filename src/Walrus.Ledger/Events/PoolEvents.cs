@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Events;
 /// <param name="StartEpoch">The first epoch.</param>
 /// <param name="EndEpoch">The end epoch.</param>
 [Event(4)]
-public sealed partial record StoragePoolCreated(
+internal sealed partial record StoragePoolCreated(
     Epoch Epoch, ObjectId StoragePoolId, ulong ReservedEncodedCapacityBytes, Epoch StartEpoch, Epoch EndEpoch) : EventBody;
 
 /// <summary>A storage pool was extended, which extends every blob in it.</summary>
@@ -17,7 +17,7 @@ public sealed partial record StoragePoolCreated(
 /// <param name="StoragePoolId">The pool.</param>
 /// <param name="NewEndEpoch">The new end epoch.</param>
 [Event(5)]
-public sealed partial record StoragePoolExtended(Epoch Epoch, ObjectId StoragePoolId, Epoch NewEndEpoch) : EventBody;
+internal sealed partial record StoragePoolExtended(Epoch Epoch, ObjectId StoragePoolId, Epoch NewEndEpoch) : EventBody;
 
 /// <summary>A blob was registered in a pool.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -28,7 +28,7 @@ public sealed partial record StoragePoolExtended(Epoch Epoch, ObjectId StoragePo
 /// <param name="ObjectId">The pooled blob.</param>
 /// <param name="StoragePoolId">The pool.</param>
 [Event(6)]
-public sealed partial record PooledBlobRegistered(
+internal sealed partial record PooledBlobRegistered(
     Epoch Epoch, BlobId BlobId, ulong UnencodedSize, byte EncodingType, bool Deletable, ObjectId ObjectId, ObjectId StoragePoolId)
     : EventBody;
 
@@ -39,7 +39,7 @@ public sealed partial record PooledBlobRegistered(
 /// <param name="ObjectId">The pooled blob.</param>
 /// <param name="StoragePoolId">The pool.</param>
 [Event(7)]
-public sealed partial record PooledBlobCertified(
+internal sealed partial record PooledBlobCertified(
     Epoch Epoch, BlobId BlobId, bool Deletable, ObjectId ObjectId, ObjectId StoragePoolId) : EventBody;
 
 /// <summary>A blob was deleted from a pool.</summary>
@@ -49,5 +49,5 @@ public sealed partial record PooledBlobCertified(
 /// <param name="WasCertified">Whether the blob object was certified.</param>
 /// <param name="StoragePoolId">The pool.</param>
 [Event(8)]
-public sealed partial record PooledBlobDeleted(
+internal sealed partial record PooledBlobDeleted(
     Epoch Epoch, BlobId BlobId, ObjectId ObjectId, bool WasCertified, ObjectId StoragePoolId) : EventBody;

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Events;
 /// <param name="Change">The proposed change.</param>
 /// <param name="Earliest">The earliest epoch in which the change may take effect.</param>
 [Event(111)]
-public sealed partial record ChangeProposed(
+internal sealed partial record ChangeProposed(
     Epoch Epoch, ObjectId ProposalId, ObjectId NodeId, GovernedChange Change, Epoch Earliest) : EventBody;
 
 /// <summary>A node voted on a proposal.</summary>
@@ -19,7 +19,7 @@ public sealed partial record ChangeProposed(
 /// <param name="NodeId">The node.</param>
 /// <param name="Support">Whether the vote is in favor.</param>
 [Event(112)]
-public sealed partial record NodeVoted(Epoch Epoch, ObjectId ProposalId, ObjectId NodeId, bool Support) : EventBody;
+internal sealed partial record NodeVoted(Epoch Epoch, ObjectId ProposalId, ObjectId NodeId, bool Support) : EventBody;
 
 /// <summary>A stake holder voted on a proposal.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -28,7 +28,7 @@ public sealed partial record NodeVoted(Epoch Epoch, ObjectId ProposalId, ObjectI
 /// <param name="Principal">The position's principal in FROST.</param>
 /// <param name="Support">Whether the vote is in favor.</param>
 [Event(113)]
-public sealed partial record HolderVoted(Epoch Epoch, ObjectId ProposalId, ObjectId PositionId, ulong Principal, bool Support) : EventBody;
+internal sealed partial record HolderVoted(Epoch Epoch, ObjectId ProposalId, ObjectId PositionId, ulong Principal, bool Support) : EventBody;
 
 /// <summary>The votes on a proposal were counted.</summary>
 /// <param name="Epoch">The epoch that began.</param>
@@ -36,11 +36,11 @@ public sealed partial record HolderVoted(Epoch Epoch, ObjectId ProposalId, Objec
 /// <param name="Tally">The vote counts by shards and by stake.</param>
 /// <param name="Effect">The epoch in which the change takes effect, or null if it was rejected.</param>
 [Event(114)]
-public sealed partial record ChangeDecided(Epoch Epoch, ObjectId ProposalId, ProposalTally Tally, Epoch? Effect) : EventBody;
+internal sealed partial record ChangeDecided(Epoch Epoch, ObjectId ProposalId, ProposalTally Tally, Epoch? Effect) : EventBody;
 
 /// <summary>An adopted change took effect.</summary>
 /// <param name="Epoch">The epoch that began.</param>
 /// <param name="ProposalId">The proposal.</param>
 /// <param name="Change">The change that took effect.</param>
 [Event(115)]
-public sealed partial record ChangeExecuted(Epoch Epoch, ObjectId ProposalId, GovernedChange Change) : EventBody;
+internal sealed partial record ChangeExecuted(Epoch Epoch, ObjectId ProposalId, GovernedChange Change) : EventBody;

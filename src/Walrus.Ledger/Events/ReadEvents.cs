@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Events;
 /// <param name="Gateway">The gateway that settles the channel.</param>
 /// <param name="Amount">The amount in FROST.</param>
 [Event(120)]
-public sealed partial record ReadsDeposited(Epoch Epoch, ObjectId ChannelId, Address Reader, Address Gateway, ulong Amount) : EventBody;
+internal sealed partial record ReadsDeposited(Epoch Epoch, ObjectId ChannelId, Address Reader, Address Gateway, ulong Amount) : EventBody;
 
 /// <summary>A voucher was settled.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -18,7 +18,7 @@ public sealed partial record ReadsDeposited(Epoch Epoch, ObjectId ChannelId, Add
 /// <param name="CumulativeBytes">The unencoded bytes settled since the channel was opened.</param>
 /// <param name="Cost">The FROST taken from the channel.</param>
 [Event(121)]
-public sealed partial record VoucherSettled(Epoch Epoch, ObjectId ChannelId, ulong CumulativeBytes, ulong Cost) : EventBody;
+internal sealed partial record VoucherSettled(Epoch Epoch, ObjectId ChannelId, ulong CumulativeBytes, ulong Cost) : EventBody;
 
 /// <summary>A batch of vouchers was paid out.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -27,7 +27,7 @@ public sealed partial record VoucherSettled(Epoch Epoch, ObjectId ChannelId, ulo
 /// <param name="Nodes">The amount paid to each node.</param>
 /// <param name="Remainder">The remaining FROST, which was added to the epoch's bucket.</param>
 [Event(122)]
-public sealed partial record ReadsPaid(
+internal sealed partial record ReadsPaid(
     Epoch Epoch, Address Gateway, ulong Total, ImmutableArray<NodeReward> Nodes, ulong Remainder) : EventBody;
 
 /// <summary>A reader started closing a channel.</summary>
@@ -35,11 +35,11 @@ public sealed partial record ReadsPaid(
 /// <param name="ChannelId">The channel.</param>
 /// <param name="WithdrawableFrom">The first epoch in which the reader can withdraw the balance.</param>
 [Event(123)]
-public sealed partial record ReadChannelClosing(Epoch Epoch, ObjectId ChannelId, Epoch WithdrawableFrom) : EventBody;
+internal sealed partial record ReadChannelClosing(Epoch Epoch, ObjectId ChannelId, Epoch WithdrawableFrom) : EventBody;
 
 /// <summary>A reader withdrew the balance of a channel.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="ChannelId">The channel.</param>
 /// <param name="Amount">The amount in FROST.</param>
 [Event(124)]
-public sealed partial record ReadChannelClosed(Epoch Epoch, ObjectId ChannelId, ulong Amount) : EventBody;
+internal sealed partial record ReadChannelClosed(Epoch Epoch, ObjectId ChannelId, ulong Amount) : EventBody;

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Events;
 /// <param name="Size">The size in encoded bytes.</param>
 /// <param name="Cost">The amount paid, in FROST.</param>
 [Event(69)]
-public sealed partial record StorageReserved(
+internal sealed partial record StorageReserved(
     Epoch Epoch, ObjectId ObjectId, Epoch StartEpoch, Epoch EndEpoch, ulong Size, ulong Cost) : EventBody;
 
 /// <summary>A reservation was split in two.</summary>
@@ -18,20 +18,20 @@ public sealed partial record StorageReserved(
 /// <param name="ObjectId">The reservation.</param>
 /// <param name="NewObjectId">The new reservation.</param>
 [Event(70)]
-public sealed partial record StorageSplit(Epoch Epoch, ObjectId ObjectId, ObjectId NewObjectId) : EventBody;
+internal sealed partial record StorageSplit(Epoch Epoch, ObjectId ObjectId, ObjectId NewObjectId) : EventBody;
 
 /// <summary>Two reservations were joined.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="ObjectId">The reservation that remains.</param>
 /// <param name="ConsumedObjectId">The reservation that was consumed.</param>
 [Event(71)]
-public sealed partial record StorageFused(Epoch Epoch, ObjectId ObjectId, ObjectId ConsumedObjectId) : EventBody;
+internal sealed partial record StorageFused(Epoch Epoch, ObjectId ObjectId, ObjectId ConsumedObjectId) : EventBody;
 
 /// <summary>A reservation was destroyed.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
 /// <param name="ObjectId">The reservation.</param>
 [Event(72)]
-public sealed partial record StorageDestroyed(Epoch Epoch, ObjectId ObjectId) : EventBody;
+internal sealed partial record StorageDestroyed(Epoch Epoch, ObjectId ObjectId) : EventBody;
 
 /// <summary>Space was bought to extend a blob.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>
@@ -41,5 +41,5 @@ public sealed partial record StorageDestroyed(Epoch Epoch, ObjectId ObjectId) : 
 /// <param name="Size">The size in encoded bytes.</param>
 /// <param name="Cost">The amount paid, in FROST.</param>
 [Event(77)]
-public sealed partial record StorageExtended(
+internal sealed partial record StorageExtended(
     Epoch Epoch, ObjectId ObjectId, Epoch StartEpoch, Epoch EndEpoch, ulong Size, ulong Cost) : EventBody;

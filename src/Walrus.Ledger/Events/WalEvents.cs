@@ -7,17 +7,17 @@ namespace Walrus.Ledger.Events;
 /// <param name="Recipient">The receiving account.</param>
 /// <param name="Amount">The amount in FROST.</param>
 [Event(66)]
-public sealed partial record WalTransferred(Address Sender, Address Recipient, ulong Amount) : EventBody;
+internal sealed partial record WalTransferred(Address Sender, Address Recipient, ulong Amount) : EventBody;
 
 /// <summary>WAL was burned by its holder.</summary>
 /// <param name="Holder">The account that held the WAL.</param>
 /// <param name="Amount">The amount in FROST.</param>
 [Event(67)]
-public sealed partial record WalBurned(Address Holder, ulong Amount) : EventBody;
+internal sealed partial record WalBurned(Address Holder, ulong Amount) : EventBody;
 
 /// <summary>An object was transferred.</summary>
 /// <param name="ObjectId">The object.</param>
 /// <param name="Sender">The previous owner.</param>
 /// <param name="Recipient">The new owner.</param>
 [Event(68)]
-public sealed partial record ObjectTransferred(ObjectId ObjectId, Address Sender, Address Recipient) : EventBody;
+internal sealed partial record ObjectTransferred(ObjectId ObjectId, Address Sender, Address Recipient) : EventBody;

@@ -6,4 +6,4 @@ namespace Walrus.Ledger.Execution;
 /// <param name="Certificate">The certificate.</param>
 /// <param name="Committee">The committee that must have signed.</param>
 /// <param name="Type">The type of message that the certificate must certify.</param>
-public readonly record struct CertificateCheck(Certificate Certificate, CertifyingCommittee Committee, IntentType Type);
+internal readonly record struct CertificateCheck(Certificate Certificate, CertifyingCommittee Committee, IntentType Type);

@@ -7,5 +7,5 @@ namespace Walrus.Ledger.Execution;
 /// <param name="Member">The position of the member that must have signed.</param>
 /// <param name="Message">The message that the member must have signed.</param>
 /// <param name="Signature">The member's signature.</param>
-public readonly record struct NonceCheck(
+internal readonly record struct NonceCheck(
     CertifyingCommittee Committee, ushort Member, ReadOnlyMemory<byte> Message, ReadOnlyMemory<byte> Signature);

@@ -3,7 +3,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Execution;
 
 /// <summary>The outcome of a submitted transaction.</summary>
-public enum OutcomeKind
+internal enum OutcomeKind
 {
     /// <summary>The transaction is in the block, whether it succeeded or aborted.</summary>
     Included,
@@ -20,7 +20,7 @@ public enum OutcomeKind
 /// <param name="Kind">The kind of outcome.</param>
 /// <param name="Effects">The transaction's effects, or null if it was refused.</param>
 /// <param name="RefusalReason">The name of the reason, if the transaction was refused.</param>
-public sealed record TransactionOutcome(TransactionDigest Digest, OutcomeKind Kind, TransactionEffects? Effects, string? RefusalReason)
+internal sealed record TransactionOutcome(TransactionDigest Digest, OutcomeKind Kind, TransactionEffects? Effects, string? RefusalReason)
 {
     /// <summary>For a duty transaction that failed and was left out of the block, the reason why it aborted.</summary>
     internal string? Cause { get; init; }

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Walrus.Client.Founding;
+namespace Walrus.Ledger.Founding;
 
 /// <summary>
 /// The secret that all hosts of a cluster share. Every key of the cluster is derived from it with HKDF-SHA256, so changing the salt or a

@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
 using Walrus.Ledger.Accounts;
 
-namespace Walrus.Client.Founding;
+namespace Walrus.Ledger.Founding;
 
 /// <summary>
 /// Loads and creates the secret keys of one process. Each key is stored in its own owner-readable file, separately from the slivers.
@@ -14,7 +14,7 @@ namespace Walrus.Client.Founding;
 /// development seed. <see cref="ExistingAccount"/> and <see cref="ExistingProtocol"/> never generate a new key, because an existing network
 /// identifies its members by their keys.
 /// </summary>
-public sealed class KeyRing
+internal sealed class KeyRing
 {
     private const int SeedLength = Ed25519Account.SeedLength;
     private const string AccountPurpose = "account";
@@ -254,6 +254,6 @@ public sealed class KeyRing
 /// <summary>Thrown when a key that the network requires is missing and cannot be replaced by a new key.</summary>
 /// <param name="file">The expected path of the key file, or null if keys are not persisted.</param>
 /// <param name="owner">The node or account.</param>
-public sealed class KeyMissingException(string? file, string owner) : Exception(file is null
+internal sealed class KeyMissingException(string? file, string owner) : Exception(file is null
     ? $"The key of {owner} is not kept: name the folder of the network's key files with --keys."
     : $"'{file}' is missing: the network knows {owner} by this key. Restore the file from a backup of the keys.");

@@ -5,10 +5,10 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Networks;
 
-namespace Walrus.Client.Founding;
+namespace Walrus.Ledger.Founding;
 
 /// <summary>Creates the genesis of a network whose keys are all in one key ring.</summary>
-public static class NetworkFounder
+internal static class NetworkFounder
 {
     /// <summary>The name of the account that pays for the first gateway's blobs and for its epoch transactions.</summary>
     public const string GatewayAccount = "gateway";

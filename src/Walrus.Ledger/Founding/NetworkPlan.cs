@@ -1,7 +1,7 @@
-namespace Walrus.Client.Founding;
+namespace Walrus.Ledger.Founding;
 
 /// <summary>The settings of a new network.</summary>
-public sealed record NetworkPlan
+internal sealed record NetworkPlan
 {
     /// <summary>The name of a local network that a server creates from its options.</summary>
     public const string LocalName = "walrus-local";

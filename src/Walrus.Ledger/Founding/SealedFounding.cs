@@ -3,7 +3,7 @@ using Walrus.Core.Bcs;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
 
-namespace Walrus.Client.Founding;
+namespace Walrus.Ledger.Founding;
 
 /// <summary>
 /// A cluster's genesis and imported keys. They are stored in the database, encrypted with the cluster secret using AES-256-GCM.

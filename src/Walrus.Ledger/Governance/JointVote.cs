@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Governance;
 /// <summary>
 /// Proposes a change and votes for it on behalf of several nodes. It is meant for development servers, which hold all nodes' keys.
 /// </summary>
-public static class JointVote
+internal static class JointVote
 {
     /// <summary>Proposes a change on behalf of the first node, and has all nodes vote for it. It takes effect two epochs later.</summary>
     /// <param name="nodes">Members of the current committee.</param>

@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Governance;
 /// <param name="Version">The version that the code would have.</param>
 /// <param name="Weight">The total weight of the voters, in shards.</param>
 /// <param name="Voters">The nodes that voted.</param>
-public sealed record UpgradeProposal(Epoch Epoch, ulong Version, int Weight, ImmutableSortedSet<ObjectId> Voters)
+internal sealed record UpgradeProposal(Epoch Epoch, ulong Version, int Weight, ImmutableSortedSet<ObjectId> Voters)
 {
     internal void Write(BcsWriter writer)
     {
@@ -28,7 +28,7 @@ public sealed record UpgradeProposal(Epoch Epoch, ulong Version, int Weight, Imm
 /// <param name="Authorized">The digest of the code that is authorized but not yet committed.</param>
 /// <param name="Package">The id of the most recently committed code, or null for the genesis code.</param>
 /// <param name="StateVersion">The version the state was migrated to.</param>
-public sealed record CodeVersion(ulong Version, Bytes32? Authorized, ObjectId? Package, ulong StateVersion)
+internal sealed record CodeVersion(ulong Version, Bytes32? Authorized, ObjectId? Package, ulong StateVersion)
 {
     internal static readonly CodeVersion Initial = new(1, null, null, 1);
 

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Journals;
 /// One record in the ledger's journal. The first record is the genesis. It is followed by blocks and by changes to a development network's
 /// clock, in the order in which they took effect.
 /// </summary>
-public abstract record JournalEntry : IBcs<JournalEntry>
+internal abstract record JournalEntry : IBcs<JournalEntry>
 {
     private JournalEntry() { }
 

@@ -70,7 +70,7 @@ public enum Feature : ushort
 }
 
 /// <summary>The list of all known features.</summary>
-public static class Features
+internal static class Features
 {
     /// <summary>All features, ordered by number.</summary>
     public static readonly ImmutableArray<Feature> All =

@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Networks;
 /// <param name="NetworkKey">The public key that secures the node's connections.</param>
 /// <param name="Url">The node's address.</param>
 /// <param name="CapacityBytes">The number of encoded bytes that the node is willing to store.</param>
-public sealed record NodeIdentity(
+internal sealed record NodeIdentity(
     string Name,
     Address Account,
     BlsPublicKey BlsKey,
@@ -23,7 +23,7 @@ public sealed record NodeIdentity(
     ulong CapacityBytes);
 
 /// <summary>The default values of a genesis.</summary>
-public static class GenesisDefaults
+internal static class GenesisDefaults
 {
     /// <summary>The storage price in FROST per unit and epoch.</summary>
     public const ulong StoragePrice = 100;

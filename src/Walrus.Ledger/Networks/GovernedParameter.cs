@@ -74,7 +74,7 @@ public enum GovernedParameter : ushort
 public sealed record GovernedParameterBounds(GovernedParameter Parameter, ulong Min, ulong Max, ulong Default);
 
 /// <summary>The list of all governed parameters and their bounds.</summary>
-public static class GovernedParameters
+internal static class GovernedParameters
 {
     private const ulong WholeSupply = 5_000_000_000_000_000_000;
 

@@ -5,7 +5,7 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Ledger.Nodes;
 
 /// <summary>The status of a storage node. Immutable.</summary>
-public sealed record NodeStatus
+internal sealed record NodeStatus
 {
     private NodeStatus(NodeStatusKind kind, Epoch? target = null)
     {
@@ -63,7 +63,7 @@ public sealed record NodeStatus
 }
 
 /// <summary>Thrown for a transition between node statuses that is not allowed.</summary>
-public sealed class IllegalNodeStatusException(NodeStatusKind from, NodeStatusKind to)
+internal sealed class IllegalNodeStatusException(NodeStatusKind from, NodeStatusKind to)
     : ProtocolException($"A node cannot go from {from} to {to}.")
 {
     /// <summary>The node's current status.</summary>

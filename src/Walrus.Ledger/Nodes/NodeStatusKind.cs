@@ -1,7 +1,7 @@
 namespace Walrus.Ledger.Nodes;
 
 /// <summary>The statuses of a storage node.</summary>
-public enum NodeStatusKind
+internal enum NodeStatusKind
 {
     /// <summary>The node is not in the committee.</summary>
     Standby,
@@ -23,7 +23,7 @@ public enum NodeStatusKind
 }
 
 /// <summary>Defines the allowed transitions between node statuses.</summary>
-public static class NodeStatusKinds
+internal static class NodeStatusKinds
 {
     /// <summary>
     /// Whether a node may go from <paramref name="from"/> to <paramref name="to"/>. Keeping the same status is always allowed.

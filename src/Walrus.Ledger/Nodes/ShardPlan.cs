@@ -5,7 +5,7 @@ using Walrus.Ledger.Committees;
 namespace Walrus.Ledger.Nodes;
 
 /// <summary>An immutable description of the changes to one node's shards at the start of an epoch. All sets are sorted.</summary>
-public sealed class ShardPlan
+internal sealed class ShardPlan
 {
     private ShardPlan(
         ImmutableSortedSet<ShardIndex> previous, ImmutableSortedSet<ShardIndex> current, ImmutableSortedSet<ShardIndex> stored)

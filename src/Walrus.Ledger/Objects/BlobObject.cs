@@ -15,7 +15,7 @@ namespace Walrus.Ledger.Objects;
 /// <param name="Storage">The wrapped reservation.</param>
 /// <param name="Deletable">Whether the owner may delete the object before it expires.</param>
 /// <param name="Attributes">The object's attributes, or null if it has no attribute map.</param>
-public sealed record BlobObject(
+internal sealed record BlobObject(
     ObjectId Id,
     Address? Owner,
     Epoch RegisteredEpoch,

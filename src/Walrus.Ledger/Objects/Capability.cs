@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Ledger.Objects;
 
 /// <summary>The permission that a capability grants.</summary>
-public enum CapabilityRole : byte
+internal enum CapabilityRole : byte
 {
     /// <summary>Permission to set the subsidy rates.</summary>
     SubsidyAdmin = 0,
@@ -17,7 +17,7 @@ public enum CapabilityRole : byte
 /// <param name="Id">The object's id.</param>
 /// <param name="Owner">The account that holds the capability.</param>
 /// <param name="Role">The permission that the capability grants.</param>
-public sealed record Capability(ObjectId Id, Address? Owner, CapabilityRole Role) : LedgerObject(Id, Owner)
+internal sealed record Capability(ObjectId Id, Address? Owner, CapabilityRole Role) : LedgerObject(Id, Owner)
 {
     internal override byte KindNumber => 7;
 

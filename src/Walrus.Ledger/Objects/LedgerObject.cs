@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Objects;
 /// </summary>
 /// <param name="Id">The object's id.</param>
 /// <param name="Owner">The owning account, or null if the object is shared.</param>
-public abstract record LedgerObject(ObjectId Id, Address? Owner)
+internal abstract record LedgerObject(ObjectId Id, Address? Owner)
 {
     /// <summary>The number that identifies the kind of object in the serialized state.</summary>
     internal abstract byte KindNumber { get; }

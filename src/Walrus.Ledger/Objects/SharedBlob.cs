@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Objects;
 /// <param name="Id">The object's id.</param>
 /// <param name="Blob">The wrapped blob.</param>
 /// <param name="Funds">The funds in FROST. They can never be withdrawn.</param>
-public sealed record SharedBlob(ObjectId Id, BlobObject Blob, ulong Funds) : LedgerObject(Id, null)
+internal sealed record SharedBlob(ObjectId Id, BlobObject Blob, ulong Funds) : LedgerObject(Id, null)
 {
     internal override byte KindNumber => 2;
 

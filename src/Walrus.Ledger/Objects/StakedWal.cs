@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Objects;
 /// <param name="Principal">The staked amount in FROST.</param>
 /// <param name="ActivationEpoch">The first epoch in which the stake is active.</param>
 /// <param name="WithdrawEpoch">The epoch in which the withdrawal takes effect, or null if none has been requested.</param>
-public sealed record StakedWal(ObjectId Id, Address? Owner, ObjectId Node, ulong Principal, Epoch ActivationEpoch, Epoch? WithdrawEpoch)
+internal sealed record StakedWal(ObjectId Id, Address? Owner, ObjectId Node, ulong Principal, Epoch ActivationEpoch, Epoch? WithdrawEpoch)
     : LedgerObject(Id, Owner)
 {
     internal override byte KindNumber => 3;

@@ -9,7 +9,7 @@ namespace Walrus.Ledger.Objects;
 /// <param name="Start">The first epoch.</param>
 /// <param name="End">The end epoch (exclusive).</param>
 /// <param name="Size">The size in encoded bytes.</param>
-public sealed record StorageReservation(ObjectId Id, Address? Owner, Epoch Start, Epoch End, ulong Size) : LedgerObject(Id, Owner)
+internal sealed record StorageReservation(ObjectId Id, Address? Owner, Epoch Start, Epoch End, ulong Size) : LedgerObject(Id, Owner)
 {
     internal override byte KindNumber => 0;
 

@@ -7,7 +7,7 @@ namespace Walrus.Ledger.Pools;
 /// <summary>A shared storage pool. Any account may certify blobs in it, and all other operations require its capability.</summary>
 /// <param name="Id">The object's id.</param>
 /// <param name="Pool">The pool, which no longer has an owner.</param>
-public sealed record BlobBucket(ObjectId Id, ObjectId Pool) : LedgerObject(Id, null)
+internal sealed record BlobBucket(ObjectId Id, ObjectId Pool) : LedgerObject(Id, null)
 {
     internal override byte KindNumber => 5;
 
@@ -20,7 +20,7 @@ public sealed record BlobBucket(ObjectId Id, ObjectId Pool) : LedgerObject(Id, n
 /// <param name="Id">The object's id.</param>
 /// <param name="Owner">The owning account.</param>
 /// <param name="Bucket">The bucket.</param>
-public sealed record BlobBucketCapability(ObjectId Id, Address? Owner, ObjectId Bucket) : LedgerObject(Id, Owner)
+internal sealed record BlobBucketCapability(ObjectId Id, Address? Owner, ObjectId Bucket) : LedgerObject(Id, Owner)
 {
     internal override byte KindNumber => 6;
 

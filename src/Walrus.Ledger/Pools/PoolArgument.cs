@@ -4,7 +4,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Ledger.Pools;
 
 /// <summary>Identifies the pool that a command operates on, which is either the sender's own pool or the pool of a bucket.</summary>
-public readonly record struct PoolArgument : IBcs<PoolArgument>
+internal readonly record struct PoolArgument : IBcs<PoolArgument>
 {
     private PoolArgument(ObjectArgument target, bool isBucket, ObjectArgument? capability)
     {

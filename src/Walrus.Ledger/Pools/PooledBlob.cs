@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Pools;
 /// <param name="CertifiedEpoch">The epoch in which the blob was certified, or null.</param>
 /// <param name="Deletable">Whether the pool's owner may delete the blob before the pool expires.</param>
 /// <param name="Attributes">The blob's attributes, or null if it has no attribute map.</param>
-public sealed record PooledBlob(
+internal sealed record PooledBlob(
     ObjectId Id,
     Epoch RegisteredEpoch,
     BlobId BlobId,

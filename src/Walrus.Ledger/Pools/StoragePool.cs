@@ -12,7 +12,7 @@ namespace Walrus.Ledger.Pools;
 /// <param name="Storage">The wrapped reservation, which gives the pool its period and capacity.</param>
 /// <param name="UsedBytes">The total encoded size of the blobs in the pool.</param>
 /// <param name="Blobs">The blobs in the pool, by blob id.</param>
-public sealed record StoragePool(
+internal sealed record StoragePool(
     ObjectId Id, Address? Owner, StorageReservation Storage, ulong UsedBytes, ImmutableSortedDictionary<BlobId, PooledBlob> Blobs)
     : LedgerObject(Id, Owner)
 {

@@ -14,7 +14,7 @@ namespace Walrus.Ledger.Proofs;
 /// <param name="Handovers">
 /// The chain of hand-overs up to the header's committee. Hand-overs before the trusted committee are ignored.
 /// </param>
-public sealed record AvailabilityProof(Checkpoint Checkpoint, AvailabilityEvidence Evidence, ImmutableArray<CommitteeHandover> Handovers)
+internal sealed record AvailabilityProof(Checkpoint Checkpoint, AvailabilityEvidence Evidence, ImmutableArray<CommitteeHandover> Handovers)
     : IBcs<AvailabilityProof>
 {
     /// <summary>The version of the proof format.</summary>

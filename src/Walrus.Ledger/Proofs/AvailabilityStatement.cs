@@ -5,7 +5,7 @@ using Walrus.Ledger.Blocks;
 namespace Walrus.Ledger.Proofs;
 
 /// <summary>The status of a blob on the ledger.</summary>
-public enum BlobAvailability
+internal enum BlobAvailability
 {
     /// <summary>The blob was never certified, has been deleted, or has expired.</summary>
     Absent,
@@ -25,7 +25,7 @@ public enum BlobAvailability
 /// <param name="Height">The height of the block that the statement refers to.</param>
 /// <param name="Epoch">The epoch of that block.</param>
 /// <param name="Time">The time of that block.</param>
-public sealed record AvailabilityStatement(
+internal sealed record AvailabilityStatement(
     BlobId BlobId, BlobAvailability Availability, Epoch? CertifiedUntil, bool IsPermanent, ulong Height, Epoch Epoch, DateTimeOffset Time)
 {
     private static readonly ulong LastMs = (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Proofs;
 /// not read a clock, so the caller decides how old a proof may be.
 /// </summary>
 /// <param name="trusted">The committee at which the chain of hand-overs must start.</param>
-public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trusted, ICertificateVerifier certificates)
+internal sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trusted, ICertificateVerifier certificates)
 {
     /// <summary>
     /// Verifies a proof. Returns its statement and the committee of its header's epoch, which can be trusted from then on.
@@ -78,4 +78,4 @@ public sealed class AvailabilityVerifier(NetworkId network, CommitteeRoster trus
 /// <summary>The outcome of a verification.</summary>
 /// <param name="Statement">The verified statement.</param>
 /// <param name="Committee">The committee of the header's epoch. Later proofs do not need the hand-overs before it.</param>
-public sealed record VerifiedAvailability(AvailabilityStatement Statement, CommitteeRoster Committee);
+internal sealed record VerifiedAvailability(AvailabilityStatement Statement, CommitteeRoster Committee);

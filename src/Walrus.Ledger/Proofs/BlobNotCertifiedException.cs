@@ -3,7 +3,7 @@ using Walrus.Core;
 namespace Walrus.Ledger.Proofs;
 
 /// <summary>Thrown when a valid proof shows that the blob is deleted, expired, invalid or was never certified.</summary>
-public sealed class BlobNotCertifiedException : ProtocolException
+internal sealed class BlobNotCertifiedException : ProtocolException
 {
     internal BlobNotCertifiedException(AvailabilityStatement statement)
         : base(statement.Availability == BlobAvailability.Invalid

@@ -3,7 +3,7 @@ using Walrus.Core;
 namespace Walrus.Ledger.Proofs;
 
 /// <summary>The reason why a proof is invalid.</summary>
-public enum ProofFault
+internal enum ProofFault
 {
     /// <summary>A header belongs to another network.</summary>
     WrongNetwork,
@@ -31,7 +31,7 @@ public enum ProofFault
 }
 
 /// <summary>Thrown when a proof is forged, corrupt or incomplete. Nothing can be concluded about the blob.</summary>
-public sealed class InvalidProofException : ProtocolException
+internal sealed class InvalidProofException : ProtocolException
 {
     /// <summary>Creates the exception with a fault and a message.</summary>
     public InvalidProofException(ProofFault fault, string message) : base(message) => Fault = fault;

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Proofs;
 /// <param name="MinHeight">The minimum height of the proof's header.</param>
 /// <param name="MinEpoch">The minimum epoch of the proof's header.</param>
 /// <param name="NotBefore">The earliest timestamp of the proof's header.</param>
-public sealed record ProofDemand(ulong MinHeight = 0, Epoch MinEpoch = default, DateTimeOffset NotBefore = default)
+internal sealed record ProofDemand(ulong MinHeight = 0, Epoch MinEpoch = default, DateTimeOffset NotBefore = default)
 {
     /// <summary>Accepts a proof of any age.</summary>
     public static readonly ProofDemand None = new();

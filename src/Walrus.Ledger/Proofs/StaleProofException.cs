@@ -3,7 +3,7 @@ using Walrus.Core;
 namespace Walrus.Ledger.Proofs;
 
 /// <summary>Thrown when a proof is valid but older than the caller requires, so the blob's status may have changed.</summary>
-public sealed class StaleProofException : ProtocolException
+internal sealed class StaleProofException : ProtocolException
 {
     internal StaleProofException(AvailabilityStatement statement, string demand)
         : base($"The proof is of height {statement.Height}, epoch {statement.Epoch}, "

@@ -6,4 +6,4 @@ namespace Walrus.Ledger.Queries;
 /// <param name="Activation">The epoch in which the stake would become active.</param>
 /// <param name="ShardsWithout">The number of shards that the node would get without the stake.</param>
 /// <param name="ShardsWith">The number of shards that the node would get with the stake.</param>
-public sealed record StakeForecast(Epoch Activation, int ShardsWithout, int ShardsWith);
+internal sealed record StakeForecast(Epoch Activation, int ShardsWithout, int ShardsWith);

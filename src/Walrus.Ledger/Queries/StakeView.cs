@@ -10,4 +10,4 @@ namespace Walrus.Ledger.Queries;
 /// </param>
 /// <param name="PayoutNow">The FROST that a withdrawal would pay now, or null if it would be refused.</param>
 /// <param name="NotNowReason">The protocol's name for the reason why a withdrawal would be refused.</param>
-public sealed record StakeView(StakedWal Stake, ulong Rewards, bool CanWithdrawEarly, ulong? PayoutNow, string? NotNowReason);
+internal sealed record StakeView(StakedWal Stake, ulong Rewards, bool CanWithdrawEarly, ulong? PayoutNow, string? NotNowReason);

@@ -6,7 +6,7 @@ namespace Walrus.Ledger.Reads;
 /// <summary>The reader and the gateway of a payment channel. Each pair has one channel.</summary>
 /// <param name="Reader">The account that reads and pays.</param>
 /// <param name="Gateway">The account that settles.</param>
-public readonly record struct ChannelParties(Address Reader, Address Gateway) : IComparable<ChannelParties>
+internal readonly record struct ChannelParties(Address Reader, Address Gateway) : IComparable<ChannelParties>
 {
     /// <inheritdoc/>
     public int CompareTo(ChannelParties other) =>
@@ -33,7 +33,7 @@ public readonly record struct ChannelParties(Address Reader, Address Gateway) : 
 /// <param name="WithdrawableFrom">
 /// The first epoch in which the reader may withdraw the balance, or null if the channel is not closing.
 /// </param>
-public sealed record ReadChannel(ObjectId Id, ChannelParties Parties, ulong Balance, ulong SettledBytes, Epoch? WithdrawableFrom)
+internal sealed record ReadChannel(ObjectId Id, ChannelParties Parties, ulong Balance, ulong SettledBytes, Epoch? WithdrawableFrom)
 {
     internal void Write(BcsWriter writer)
     {

@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Reads;
 /// Meters one channel while a gateway serves reads. It validates vouchers with the ledger's rules, and limits deliveries so that at most
 /// one batch is unpaid. This class is not thread-safe.
 /// </summary>
-public sealed class ReadMeter
+internal sealed class ReadMeter
 {
     private readonly NetworkId _network;
     private readonly ulong _batchBytes;

@@ -7,4 +7,4 @@ namespace Walrus.Ledger.Reads;
 /// <param name="Node">The node.</param>
 /// <param name="Bytes">The number of bytes that the node sent.</param>
 [BcsRecord]
-public readonly partial record struct ServedBytes(ObjectId Node, ulong Bytes) : IBcs<ServedBytes>;
+internal readonly partial record struct ServedBytes(ObjectId Node, ulong Bytes) : IBcs<ServedBytes>;

@@ -6,7 +6,7 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Ledger.Reads;
 
 /// <summary>A voucher with its reader's signature: <c>channel 32 ‖ bytes u64 ‖ expiry u32 ‖ public key 32 ‖ signature 64</c>.</summary>
-public sealed class SignedVoucher : IBcs<SignedVoucher>, IEquatable<SignedVoucher>
+internal sealed class SignedVoucher : IBcs<SignedVoucher>, IEquatable<SignedVoucher>
 {
     private readonly byte[] _publicKey;
     private readonly byte[] _signature;

@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Reads;
 /// <param name="Channel">The channel.</param>
 /// <param name="CumulativeBytes">The total unencoded bytes delivered. Each voucher includes the bytes of all earlier vouchers.</param>
 /// <param name="Expiry">The last epoch in which the voucher can be settled.</param>
-public sealed record Voucher(ObjectId Channel, ulong CumulativeBytes, Epoch Expiry)
+internal sealed record Voucher(ObjectId Channel, ulong CumulativeBytes, Epoch Expiry)
 {
     private const string Tag = "walrus-cloud/voucher/1";
 

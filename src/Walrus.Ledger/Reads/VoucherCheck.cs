@@ -6,7 +6,7 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Ledger.Reads;
 
 /// <summary>Checks whether a voucher can be settled. The ledger uses these rules, and so does a gateway before it serves data.</summary>
-public static class VoucherCheck
+internal static class VoucherCheck
 {
     /// <summary>Returns the cost of settling a voucher in FROST. The bytes since the last settlement are rounded up to whole MiB.</summary>
     /// <exception cref="LedgerException">The voucher cannot be settled.</exception>

@@ -11,7 +11,7 @@ namespace Walrus.Ledger.Snapshots;
 /// The state of the ledger at one block. It can be written on any thread while blocks are appended. The format is the header, the state,
 /// the recent transaction effects and the state hash (<c>docs/internals/ledger.md</c>).
 /// </summary>
-public sealed class LedgerSnapshot
+internal sealed class LedgerSnapshot
 {
     private readonly Func<LedgerState> _openState;
     private readonly IReadOnlyList<RememberedEffects> _remembered;

@@ -13,7 +13,7 @@ namespace Walrus.Ledger.Snapshots;
 /// The epoch changes whose committee hand-over has not been stored yet. They are included because a process that starts from the snapshot
 /// does not execute their blocks.
 /// </param>
-public sealed record SnapshotHeader(ulong JournalPosition, ulong ClockOffsetMs, BlockHeader Head, ImmutableArray<EpochTurn> OpenTurns)
+internal sealed record SnapshotHeader(ulong JournalPosition, ulong ClockOffsetMs, BlockHeader Head, ImmutableArray<EpochTurn> OpenTurns)
     : IBcs<SnapshotHeader>
 {
     /// <summary>The latest version of the snapshot format, which stores the storage challenge after the state's tables.</summary>

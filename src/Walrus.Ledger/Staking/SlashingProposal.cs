@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Staking;
 /// <param name="Epoch">The epoch in which the votes were cast.</param>
 /// <param name="Weight">The total weight of the voters, in shards.</param>
 /// <param name="Voters">The nodes that voted, in the order of their votes.</param>
-public sealed record SlashingProposal(ObjectId Candidate, Epoch Epoch, int Weight, ImmutableArray<ObjectId> Voters)
+internal sealed record SlashingProposal(ObjectId Candidate, Epoch Epoch, int Weight, ImmutableArray<ObjectId> Voters)
 {
     internal SlashingProposal With(ObjectId voter, int weight)
     {

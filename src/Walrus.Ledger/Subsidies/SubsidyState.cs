@@ -10,7 +10,7 @@ namespace Walrus.Ledger.Subsidies;
 /// <param name="Base">The FROST paid to each member per epoch.</param>
 /// <param name="PerShard">The FROST paid to each member per shard and epoch.</param>
 [BcsRecord]
-public sealed partial record SubsidyRates(uint UsageBp, ulong Base, ulong PerShard) : IBcs<SubsidyRates>;
+internal sealed partial record SubsidyRates(uint UsageBp, ulong Base, ulong PerShard) : IBcs<SubsidyRates>;
 
 /// <summary>The immutable state of the subsidy pool.</summary>
 /// <param name="Pool">The available funds in FROST.</param>
@@ -18,7 +18,7 @@ public sealed partial record SubsidyRates(uint UsageBp, ulong Base, ulong PerSha
 /// <param name="LatestEpoch">The last epoch whose committee received the fixed subsidy.</param>
 /// <param name="Counted">The FROST in each bucket for which the usage subsidy has already been paid. A missing entry means zero.</param>
 /// <param name="LastRunMs">The time of the last payment in milliseconds, or 0 if there has been none.</param>
-public sealed record SubsidyState(
+internal sealed record SubsidyState(
     ulong Pool, SubsidyRates Rates, Epoch LatestEpoch, ImmutableSortedDictionary<Epoch, ulong> Counted, ulong LastRunMs)
 {
     internal static readonly SubsidyState Initial =

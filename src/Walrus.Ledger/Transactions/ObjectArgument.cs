@@ -8,7 +8,7 @@ namespace Walrus.Ledger.Transactions;
 /// Identifies an object that a command operates on. It is either an existing object, or one that an earlier command in the same transaction
 /// creates. A new object is identified by its index, because its id depends on the digest of the whole transaction.
 /// </summary>
-public readonly record struct ObjectArgument : IBcs<ObjectArgument>
+internal readonly record struct ObjectArgument : IBcs<ObjectArgument>
 {
     private readonly ObjectId _id;
     private readonly ushort? _counter;

@@ -5,7 +5,7 @@ using Walrus.Ledger.Hashing;
 namespace Walrus.Ledger.Transactions;
 
 /// <summary>Derives the ids of the objects that a transaction, an epoch change or the genesis creates.</summary>
-public static class ObjectIds
+internal static class ObjectIds
 {
     private const byte Flag = 0xF1;
 

@@ -6,7 +6,7 @@ using Walrus.Ledger.Networks;
 namespace Walrus.Ledger.Transactions;
 
 /// <summary>Collects the commands of one transaction and counts the objects they create.</summary>
-public sealed class TransactionBuilder
+internal sealed class TransactionBuilder
 {
     private readonly List<Command> _commands = [];
     private ushort _created;

@@ -1,7 +1,7 @@
 namespace Walrus.Ledger.Transactions;
 
 /// <summary>The limits that apply to transactions.</summary>
-public static class TransactionLimits
+internal static class TransactionLimits
 {
     /// <summary>The maximum size of a transaction in bytes, excluding its signature.</summary>
     public const int MaxBytes = 128 * 1024;

@@ -3,16 +3,15 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
-using Walrus.Node.Challenges;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Node.Challenges;
 
 /// <summary>Compares the answers that other members committed to with the node's own.</summary>
-public sealed class AnswerComparison(
+internal sealed class AnswerComparison(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients,
     EpochAnswers answers, PairInquiry inquiry, NetworkClock clock)
 {

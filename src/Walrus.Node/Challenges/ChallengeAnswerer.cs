@@ -5,11 +5,10 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
 using Walrus.Ledger.Challenges;
-using Walrus.Node.Challenges;
 using Walrus.Storage;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Node.Challenges;
 
 /// <summary>
 /// Computes the answers of a node's shards to a challenge, from the slivers in its store. Memory use does not depend on the number of
@@ -18,7 +17,7 @@ namespace Walrus.Grains.Challenges;
 /// <param name="store">The node's slivers.</param>
 /// <param name="work">The pool that runs the computation.</param>
 /// <param name="pace">Limits the read rate. By default, computing answers is not throttled.</param>
-public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters parameters, BoundedWork work, ScrubOptions? pace = null)
+internal sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters parameters, BoundedWork work, ScrubOptions? pace = null)
 {
     // Reads that serve requests for challenge values are throttled, because anyone can send such requests and they have no tight deadline.
     private static readonly ScrubOptions ValuesPace = new() { BytesPerSecond = 256 << 20 };
@@ -84,7 +83,7 @@ public sealed class ChallengeAnswerer(ISliverStore store, RedStuffParameters par
 /// <summary>A node's answers to a challenge.</summary>
 /// <param name="Shards">The answers of the shards that can answer, in the requested order.</param>
 /// <param name="Lacking">The slivers that the remaining shards lack and must recover, ordered by shard and blob.</param>
-public sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableArray<SliverKey> Lacking)
+internal sealed record NodeAnswers(ImmutableArray<ShardAnswers> Shards, ImmutableArray<SliverKey> Lacking)
 {
     /// <summary>The shards that cannot answer, in ascending order.</summary>
     public IEnumerable<ShardIndex> ShardsLeftOut => Lacking.Select(static sliver => sliver.Shard).Distinct();

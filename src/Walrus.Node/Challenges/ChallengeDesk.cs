@@ -1,9 +1,9 @@
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Challenges;
 
@@ -11,7 +11,7 @@ namespace Walrus.Node.Challenges;
 /// Serves the answers of a node's shards for the current epoch. It refuses while a round is running, because the answers would help nodes
 /// that lack the data.
 /// </summary>
-public sealed class ChallengeDesk(
+internal sealed class ChallengeDesk(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, EpochAnswers answers, ReadPause pause)
 {
     /// <summary>Returns a shard's answers, one for each shard of the network, and its symbols of column blobs.</summary>

@@ -5,24 +5,25 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
-using Walrus.Node.Challenges;
 using Walrus.Node.Healing;
+using Walrus.Node.Healing.Compact;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Node.Challenges;
 
 /// <summary>
 /// Takes part in the epoch's storage challenge for one node: it reveals the nonce, commits to the answers, and compares them with those of
 /// other nodes. The node's grain wakes it when the ledger advances, but the work runs outside the grain's turns.
 /// </summary>
-public sealed partial class ChallengeMember(
+internal sealed partial class ChallengeMember(
     LocalNode node, LedgerReplica replica, AccountSubmitters submitters,
     EpochAnswers answers, AnswerComparison comparison, NetworkClock clock,
     ILogger<ChallengeMember> logger)
@@ -240,7 +241,7 @@ public sealed partial class ChallengeMember(
 }
 
 /// <summary>Provides the challenge member for each storage node of this process.</summary>
-public sealed class ChallengeMembers(
+internal sealed class ChallengeMembers(
     LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, StorageNodeClients clients, NodeHealers healers,
     IGrainFactory grains, BoundedWork work, NetworkClock clock, ILogger<ChallengeMember> logger)
 {

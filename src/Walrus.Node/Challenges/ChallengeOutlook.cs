@@ -1,10 +1,9 @@
 using System.Globalization;
 using Walrus.Client.Text;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Outlook;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Challenges;
 

@@ -3,7 +3,7 @@ using Microsoft.Win32.SafeHandles;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Node.Challenges;
 
 /// <summary>
 /// Provides the values from which a node computed its answers to one challenge, for members whose answers differ. A shard's values are
@@ -13,7 +13,7 @@ namespace Walrus.Grains.Challenges;
 /// <param name="question">The challenge that was answered.</param>
 /// <param name="isExcused">The predicate that was used to compute the answers.</param>
 /// <param name="files">The path prefix of the files.</param>
-public sealed class ChallengeValues(
+internal sealed class ChallengeValues(
     ChallengeAnswerer answerer, ChallengeQuestion question, Func<BlobId, bool> isExcused, string files) : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ShardIndex, Lazy<Task<SafeFileHandle?>>> _files = new();

@@ -7,7 +7,6 @@ using Walrus.Core.Compact;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Challenges;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Challenges;

@@ -4,23 +4,23 @@ using System.Security.Cryptography;
 using Walrus.Client.Work;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Slivers;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Networks;
-using Walrus.Node.Challenges;
+using Walrus.Node.Healing;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Node.Challenges;
 
 /// <summary>
 /// A node's answers to the rounds of the current epoch, collected from its shards when they are first needed. They are not stored: after a
 /// restart the shards compute them again from the ledger and their slivers.
 /// </summary>
-public sealed class EpochAnswers(
+internal sealed class EpochAnswers(
     LocalNode node, LedgerReplica replica, CommitteeDirectory committees, NodeHealer healer, IGrainFactory grains, BoundedWork work)
 {
     private const int MaxReportedBlobs = 1000;
@@ -185,7 +185,7 @@ internal sealed record ChallengeTiming(int Blobs, TimeSpan Needed, TimeSpan Allo
 /// <param name="Question">The challenge that was answered.</param>
 /// <param name="Own">The answers of the node's shards.</param>
 /// <param name="Values">The values from which the answers were computed.</param>
-public sealed record RoundAnswers(ChallengeQuestion Question, NodeAnswers Own, ChallengeValues Values) : IAsyncDisposable
+internal sealed record RoundAnswers(ChallengeQuestion Question, NodeAnswers Own, ChallengeValues Values) : IAsyncDisposable
 {
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => Values.DisposeAsync();

@@ -1,7 +1,6 @@
 using Walrus.Core.Challenges;
 using Walrus.Core.Hashing;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Nodes;
 
 namespace Walrus.Node.Challenges;
 

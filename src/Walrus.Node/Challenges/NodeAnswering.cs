@@ -2,7 +2,6 @@ using Walrus.Client.Work;
 using Walrus.Core.Buffers;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Challenges;

@@ -9,17 +9,18 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Node.Challenges;
 
 /// <summary>
 /// Determines which of two shards with different answers is correct. It requests the other shard's values, and a proof for each value that
 /// differs.
 /// </summary>
-public sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNodeClients clients, NodeHealer healer)
+internal sealed class PairInquiry(LocalNode node, LedgerReplica replica, StorageNodeClients clients, NodeHealer healer)
 {
     /// <summary>
     /// Returns the verdict, or null if the other node is unavailable. A local sliver that is proven wrong is deleted and recovered.

@@ -1,4 +1,4 @@
-using Walrus.OpenApi;
+using Walrus.Runtime.Http.OpenApi;
 
 namespace Walrus.Node.Documents;
 

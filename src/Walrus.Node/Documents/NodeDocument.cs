@@ -1,14 +1,13 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Walrus.Client.Json;
-using Walrus.OpenApi;
-using Walrus.OpenApi.Pages;
+using Walrus.Runtime.Http.OpenApi;
 using static Walrus.Node.Documents.Calls;
 
 namespace Walrus.Node.Documents;
 
 /// <summary>Describes the HTTP API of a storage node. Tests check the description against the routes and all responses.</summary>
-public static class NodeDocument
+internal static class NodeDocument
 {
     private const string Description = "The API of a Walrus storage node, for clients and other nodes. Binary bodies are BCS. "
         + "Errors carry one JSON envelope; those raised before a handler runs are plain text. HEAD returns the headers alone.";

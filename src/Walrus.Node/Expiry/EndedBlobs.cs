@@ -1,8 +1,8 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Expiry;
 

@@ -1,14 +1,14 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Node.Expiry;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Expiry;
 
 /// <summary>
 /// Handles blobs that end or are declared invalid during a write. Every write checks the ledger again when it completes. If the blob has
 /// ended, it is deleted. Otherwise its end epoch is recorded, so that the blob is reviewed for deletion in that epoch.
 /// </summary>
-public static class LateWrites
+internal static class LateWrites
 {
     /// <summary>Deletes the blob's data if the blob has no live object left. Returns true in that case.</summary>
     public static async ValueTask<bool> DropIfEndedAsync(this LocalNode node, LedgerReplica replica, BlobId blob)

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
+using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.Node.Expiry;
 

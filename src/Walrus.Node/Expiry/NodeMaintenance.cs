@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Expiry;

@@ -13,21 +13,22 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes.Shards;
-using Walrus.Node.Healing;
+using Walrus.Node.Expiry;
+using Walrus.Node.Healing.Compact;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Healing;
 
 /// <summary>
 /// Restores a node's missing parts of a blob. It fetches the metadata, and then the slivers that the shards' former owners have. It
 /// recovers the remaining slivers from symbols or from the whole blob, whichever costs less. Column blobs have no recovery
 /// symbols, so they are always decoded. It also reports inconsistent blobs.
 /// </summary>
-public sealed partial class BlobRebuilder(
+internal sealed partial class BlobRebuilder(
     BlobReader reader, SymbolRecovery bySymbols, WholeBlobRebuild byBlob, InconsistencyReporter reporter,
     CommitteeDirectory committees, ReadingCommittees reading, LedgerReplica replica, ILogger<BlobRebuilder> logger) : IDisposable
 {

@@ -7,23 +7,25 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Recovery;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.Node.Recovery;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Healing;
 
 /// <summary>Thrown when too few nodes confirm that a blob is inconsistent. The report can be retried.</summary>
-public sealed class InconsistencyNotCertifiedException(BlobId blob, int weight, int shards)
+internal sealed class InconsistencyNotCertifiedException(BlobId blob, int weight, int shards)
     : Exception($"Nodes with {weight} of {shards} shards confirm that blob {blob} is inconsistent; that is too few.");
 
 /// <summary>
 /// Reports an inconsistent blob to the ledger. It sends the proof to the other nodes, collects attestations until at least one must come
 /// from an honest node, and submits the certificate.
 /// </summary>
-public sealed partial class InconsistencyReporter(
+internal sealed partial class InconsistencyReporter(
     StorageNodeClients clients, CommitteeDirectory committees, AccountSubmitters submitters, LedgerReplica replica, BoundedWork work,
     ILogger<InconsistencyReporter> logger)
 {

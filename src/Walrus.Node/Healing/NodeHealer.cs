@@ -4,17 +4,19 @@ using Walrus.Client.Reading;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes.Shards;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Queries;
-using Walrus.Node.Healing;
+using Walrus.Node.Healing.Compact;
+using Walrus.Node.Lifecycle;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Healing;
 
 /// <summary>Provides the healer for each storage node of this process.</summary>
-public sealed class NodeHealers(
+internal sealed class NodeHealers(
     IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees,
     BlobRebuilder rebuilder, NetworkClock clock, ILogger<NodeHealer> logger)
 {
@@ -29,7 +31,7 @@ public sealed class NodeHealers(
 /// A bounded queue of individual blobs that a node lacks because of a missed upload or damage. They are healed outside the grains' turns,
 /// and retried with backoff. Blobs that do not fit in the queue are left to the node's <see cref="NodeRepair"/>.
 /// </summary>
-public sealed partial class NodeHealer(
+internal sealed partial class NodeHealer(
     LocalNode node, IGrainFactory grains, LedgerReplica replica, CommitteeDirectory committees,
     BlobRebuilder rebuilder, NetworkClock clock, ILogger<NodeHealer> logger)
 {

@@ -3,14 +3,14 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger;
 using Walrus.Ledger.Nodes;
 using Walrus.Ledger.Queries;
 using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Healing;
 

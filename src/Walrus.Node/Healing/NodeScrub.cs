@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Nodes;
-using Walrus.Node.Healing;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Hosting.Nodes;
+namespace Walrus.Node.Healing;
 
 /// <summary>A node's store on one disk, with its scrub.</summary>
 /// <param name="Budget">The name of the disk or node whose rate limit this scrub shares.</param>

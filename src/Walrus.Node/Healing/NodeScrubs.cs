@@ -4,15 +4,14 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Watching;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
-using Walrus.Node.Healing;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Storage;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Hosting.Nodes;
+namespace Walrus.Node.Healing;
 
 /// <summary>
 /// Runs the scrubs of this process's nodes, and queues damaged blobs for healing. Stores that share a budget take turns, one segment at a

@@ -1,12 +1,13 @@
 using Walrus.Client.Text;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Nodes;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Disks;
 
 namespace Walrus.Node.Healing;

@@ -3,9 +3,10 @@ using Walrus.Client.Reading;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger.Queries;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Healing;
 

@@ -1,8 +1,8 @@
-namespace Walrus.Hosting.Nodes;
+namespace Walrus.Node.Healing;
 
 /// <summary>Configures how storage nodes read their stored data to find damage while peers can still repair it.</summary>
 /// <param name="BytesPerSecond">The maximum number of bytes that each node reads per second.</param>
-public sealed record ScrubPlan(long BytesPerSecond)
+internal sealed record ScrubPlan(long BytesPerSecond)
 {
     /// <summary>The default rate for each disk, 8 MiB per second. At this rate, 1 TiB takes 36 hours.</summary>
     public const long DefaultBytesPerSecond = 8 << 20;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Disks;
 
 namespace Walrus.Node.Healing;

@@ -8,22 +8,22 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Ledger;
-using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Healing;
 
 /// <summary>
 /// Recovers the lost slivers of a blob from symbols. Secondary slivers are recovered first, because they need half as many symbols, and
 /// each then provides one symbol of every primary sliver.
 /// </summary>
-public sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory committees, BoundedWork work)
+internal sealed class SymbolRecovery(SliverRecoverer recoverer, CommitteeDirectory committees, BoundedWork work)
 {
     private const int ConcurrentSlivers = 4;
 
     /// <summary>Recovers and stores the given slivers.</summary>
-    /// <exception cref="Client.Reading.BlobUnavailableException">Too few other nodes provide symbols.</exception>
+    /// <exception cref="Walrus.Client.Reading.BlobUnavailableException">Too few other nodes provide symbols.</exception>
     /// <exception cref="InconsistentSliverException">The blob was written incorrectly; the exception has the proof.</exception>
     public async Task RecoverAsync(
         LocalNode node, VerifiedBlobMetadata metadata, IReadOnlyList<SliverKey> lost,

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Nodes;
 
 namespace Walrus.Node.Healing;
 

@@ -6,17 +6,17 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Epochs;
-using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Healing;
 
 /// <summary>
 /// Rebuilds lost slivers from the whole blob: reads it from the other nodes, encodes the lost pairs again, and verifies them. That is
 /// cheaper than symbols when many slivers of one blob are lost.
 /// </summary>
-public sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, ReadingCommittees reading, string spoolFolder)
+internal sealed class WholeBlobRebuild(BlobReader reader, BoundedWork work, ReadingCommittees reading, string spoolFolder)
 {
     private static readonly long GroupBytes = RepairBudget.MaxBytes / 4;
 

@@ -12,7 +12,7 @@ namespace Walrus.Node.Http;
 /// <summary>
 /// Serves a node's answers to the storage challenge, so that other nodes can compare them. This extends the storage-node API.
 /// </summary>
-public static class ChallengeEndpoints
+internal static class ChallengeEndpoints
 {
     // Limits concurrent requests, because the first request for values computes them and writes them to disk.
     private const int AnsweredAtOnce = 16;

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Nodes;
+using Walrus.Runtime.Contracts;
 
 namespace Walrus.Node.Http;
 
@@ -16,7 +16,7 @@ namespace Walrus.Node.Http;
 /// Serves a node's signature of a ledger block, which other nodes collect for a checkpoint. The committee may span several clusters that
 /// can reach each other's nodes only over HTTP. This extends the storage-node API.
 /// </summary>
-public static class CheckpointEndpoints
+internal static class CheckpointEndpoints
 {
     private const int SignedAtOnce = 4;
     private static readonly string[] Methods = [HttpMethods.Get];

@@ -11,8 +11,9 @@ using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
 using Walrus.Core;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Nodes;
 
 namespace Walrus.Node.Http;
 

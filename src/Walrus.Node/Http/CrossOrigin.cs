@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Walrus.Node.Http;
 
 /// <summary>Allows scripts from any origin to call a storage node.</summary>
-public static class CrossOrigin
+internal static class CrossOrigin
 {
     /// <summary>
     /// Adds the CORS headers to every response, and handles all OPTIONS requests. Scripts may send any header. The requested header names

@@ -8,7 +8,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Recovery;
 using Walrus.Core.Signatures;
-using Walrus.Node.Migration;
+using Walrus.Node.Shards;
 
 namespace Walrus.Node.Http;
 

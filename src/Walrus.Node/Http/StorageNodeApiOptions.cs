@@ -3,7 +3,7 @@ using Walrus.Core.Buffers;
 namespace Walrus.Node.Http;
 
 /// <summary>Limits of a storage node's HTTP API.</summary>
-public sealed record StorageNodeApiOptions
+internal sealed record StorageNodeApiOptions
 {
     /// <summary>The maximum time that a confirmation request waits for the blob's registration.</summary>
     public TimeSpan ConfirmationWait { get; init; } = TimeSpan.FromSeconds(5);

@@ -9,7 +9,7 @@ using Walrus.Client.Watching;
 namespace Walrus.Node.Http;
 
 /// <summary>The routes of the storage-node HTTP API.</summary>
-public static class StorageNodeEndpoints
+internal static class StorageNodeEndpoints
 {
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
     private static readonly string[] Writing = [HttpMethods.Put];

@@ -1,9 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Lifecycle;
 

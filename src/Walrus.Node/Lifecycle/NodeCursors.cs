@@ -1,9 +1,11 @@
 using Orleans.Storage;
-using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Node.Expiry;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;

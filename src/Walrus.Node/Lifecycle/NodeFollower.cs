@@ -1,16 +1,18 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Grains.Nodes;
-using Walrus.Grains.Nodes.Shards;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Nodes;
 using Walrus.Ledger.Transactions;
 using Walrus.Node.Expiry;
 using Walrus.Node.Healing;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;

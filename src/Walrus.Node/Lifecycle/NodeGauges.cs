@@ -1,9 +1,10 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Watching;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Lifecycle;
 

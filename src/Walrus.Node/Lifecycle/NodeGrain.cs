@@ -5,24 +5,27 @@ using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes.Shards;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Grains.Nodes;
 using Walrus.Ledger.Blobs;
+using Walrus.Node.Challenges;
 using Walrus.Node.Expiry;
-using Walrus.Node.Lifecycle;
+using Walrus.Node.Healing;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Lifecycle;
 
 /// <summary>The part of <see cref="NodeGrain"/> that only its own process calls.</summary>
-[Alias("walrus.own-node")]
+[Alias("walrus.own-node"), GrainInterfaceType("walrus.own-node")]
 internal interface IOwnNode : IGrainWithStringKey
 {
     /// <summary>Works like <see cref="INodeGrain.ConfirmAsync"/>, but returns the confirmation unsigned, for the caller to sign.</summary>

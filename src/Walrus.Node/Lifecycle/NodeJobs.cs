@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
 
 namespace Walrus.Node.Lifecycle;
 

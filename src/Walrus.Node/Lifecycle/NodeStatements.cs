@@ -1,18 +1,20 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Releases;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Disks;
 
 namespace Walrus.Node.Lifecycle;

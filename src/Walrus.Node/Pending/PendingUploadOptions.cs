@@ -3,7 +3,7 @@ using Walrus.Core.Buffers;
 namespace Walrus.Node.Pending;
 
 /// <summary>Limits the uploads that a node buffers for blobs whose registration it has not seen yet.</summary>
-public sealed record PendingUploadOptions
+internal sealed record PendingUploadOptions
 {
     private readonly long? _bytes;
 

@@ -6,10 +6,11 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
 using Walrus.Core.Recovery;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Node.Healing;
+using Walrus.Node.Healing.Compact;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Recovery;
 

@@ -1,10 +1,10 @@
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Node.Expiry;
 using Walrus.Node.Pending;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Services;
 

@@ -3,9 +3,10 @@ using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Nodes;
+using Walrus.Node.Healing;
 using Walrus.Node.Recovery;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Services;

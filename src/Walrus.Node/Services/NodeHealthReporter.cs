@@ -1,11 +1,10 @@
 using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Node.Healing;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 

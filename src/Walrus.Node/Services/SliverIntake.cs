@@ -9,9 +9,10 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Node.Expiry;
 using Walrus.Node.Pending;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Services;

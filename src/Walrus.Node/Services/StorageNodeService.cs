@@ -12,17 +12,19 @@ using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
+using Walrus.Node.Healing;
 using Walrus.Node.Http;
-using Walrus.Node.Migration;
+using Walrus.Node.Lifecycle;
 using Walrus.Node.Pending;
 using Walrus.Node.Recovery;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Services;
@@ -31,7 +33,7 @@ namespace Walrus.Node.Services;
 /// Implements a storage node. It validates uploads against the ledger's replica and the blob's metadata, appends them to the store, and
 /// asks the node's grain to sign. Verification runs on a bounded pool, never in a grain's turn.
 /// </summary>
-public sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNode, IListingNode
+internal sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNode, IListingNode
 {
     private static readonly long ExpansionBytes = Math.Min(MemoryPlan.Current.NodeBufferBytes, 64L << 20);
     private static readonly TimeSpan MaxRegistrationWait = TimeSpan.FromSeconds(5);

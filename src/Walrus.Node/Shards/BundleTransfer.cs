@@ -8,11 +8,12 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Time;
 using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Nodes.Shards;
+namespace Walrus.Node.Shards;
 
 /// <summary>
 /// Copies a blob's slivers from the former owners of their shards, verifies them, and stores them in bundles. It uses the ordinary read

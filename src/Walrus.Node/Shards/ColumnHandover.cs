@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Nodes;
 
-namespace Walrus.Grains.Nodes.Shards;
+namespace Walrus.Node.Shards;
 
 /// <summary>
 /// Tracks which column blobs of a node's former shards their new owners have confirmed. An attestation is not enough, because a node

@@ -3,10 +3,10 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Nodes.Shards;
+namespace Walrus.Node.Shards;
 
 /// <summary>
 /// Finds the nodes that still hold a reassigned shard. The ledger knows only the previous committee, so for a transfer that takes longer

@@ -1,10 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
 
-namespace Walrus.Grains.Nodes.Shards;
+namespace Walrus.Node.Shards;
 
 /// <summary>Determines which blobs move with a shard to its new owner.</summary>
-public static class MovingBlobs
+internal static class MovingBlobs
 {
     /// <summary>Returns whether the blob was certified before this epoch. Later blobs reach the new owners as ordinary writes.</summary>
     public static bool MovesWithShards(this LedgerMachine machine, BlobId blob)

@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Nodes.Shards;
+namespace Walrus.Node.Shards;
 
 /// <summary>
 /// Asks the new owners of a node's former shards whether the data has arrived. The ledger cannot tell, because a node with a full disk may

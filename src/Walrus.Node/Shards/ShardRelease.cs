@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Slivers;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Nodes.Shards;
+namespace Walrus.Node.Shards;
 
 /// <summary>Deletes a node's former shards after their new owners have received them (control plane 5.3).</summary>
 internal sealed partial class ShardRelease(NewOwners owners, IGrainFactory grains, ILogger<ShardRelease> logger)

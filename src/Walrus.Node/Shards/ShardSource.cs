@@ -8,13 +8,12 @@ using Walrus.Core;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Nodes.Shards;
 using Walrus.Node.Services;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Migration;
+namespace Walrus.Node.Shards;
 
 /// <summary>
 /// Serves a shard's slivers to its owner in the current committee. It includes the blobs that were certified before the current epoch, in
@@ -138,7 +137,7 @@ internal sealed class ShardSource(LocalNode node, HeldSlivers held, LedgerReplic
 /// <summary>
 /// A response with the slivers of a shard for its new owner. The slivers are listed first, and read one at a time as they are sent.
 /// </summary>
-public sealed class ShardAnswer
+internal sealed class ShardAnswer
 {
     private readonly Func<SliverKey, CancellationToken, ValueTask<IMemoryOwner<byte>?>> _read;
     private readonly IReadOnlyList<SliverKey> _slivers;

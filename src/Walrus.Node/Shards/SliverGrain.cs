@@ -2,21 +2,22 @@ using Orleans.Concurrency;
 using Orleans.Placement;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Placement;
 using Walrus.Ledger.Networks;
+using Walrus.Node.Challenges;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Slivers;
+namespace Walrus.Node.Shards;
 
 /// <summary>
 /// The calls that a node makes to its own shards. These calls are always in-process, so they do not have to be compatible with earlier
 /// releases.
 /// </summary>
-[Alias("walrus.own-shard")]
+[Alias("walrus.own-shard"), GrainInterfaceType("walrus.own-shard")]
 internal interface IOwnShard : IGrainWithStringKey
 {
     /// <summary>Writes the shard's response to a round into the table, unless it is there already or the epoch is over.</summary>

@@ -1,12 +1,13 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Node.Shards;
 
 /// <summary>Queries about the sliver pairs and shards that a node holds.</summary>
-public static class SliverStoreQueries
+internal static class SliverStoreQueries
 {
     /// <summary>Returns whether the store holds both of the blob's slivers for this shard.</summary>
     public static bool HoldsPair(this ISliverStore store, BlobId blob, ShardIndex shard) =>

@@ -2,25 +2,27 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Accounts;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Accounts;
 
 /// <summary>
 /// Signs and submits the transactions of one account, with nonces from the account's grain. Several transactions can be in flight. If a
 /// transaction's outcome is unknown, the same bytes are resent. If it is rejected because of its nonce, a lack of capacity or high fees, it
 /// is signed again.
 /// </summary>
-public sealed class AccountSubmitter
+internal sealed class AccountSubmitter
 {
     private const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
 
@@ -401,7 +403,7 @@ public sealed class AccountSubmitter
 }
 
 /// <summary>Provides one submitter for each account that this process uses.</summary>
-public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock)
+internal sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrderer ledger, LedgerReplica replica, NetworkClock clock)
 {
     private readonly ConcurrentDictionary<Address, AccountSubmitter> _submitters = new();
     private readonly IGrainFactory? _grains;
@@ -444,10 +446,10 @@ public sealed class AccountSubmitters(ProcessAccount operatorAccount, ILedgerOrd
 }
 
 /// <summary>The account that this process uses to submit permissionless steps.</summary>
-public sealed record ProcessAccount(Ed25519Account Account);
+internal sealed record ProcessAccount(Ed25519Account Account);
 
 /// <summary>Thrown when the ledger rejects or aborts a transaction.</summary>
-public sealed class LedgerRefusedException(string reason) : Exception($"The ledger refused the transaction: {reason}.")
+internal sealed class LedgerRefusedException(string reason) : Exception($"The ledger refused the transaction: {reason}.")
 {
     /// <summary>The name of the reason, as defined in the specification.</summary>
     public string Reason { get; } = reason;
@@ -456,7 +458,7 @@ public sealed class LedgerRefusedException(string reason) : Exception($"The ledg
 /// <summary>
 /// Thrown when the ledger does not report a transaction's outcome in time. The transaction may still be applied until it expires.
 /// </summary>
-public sealed class LedgerSilentException(Exception lastFailure)
+internal sealed class LedgerSilentException(Exception lastFailure)
     : Exception(lastFailure is LedgerHaltedException ? lastFailure.Message : "The ledger is unreachable.", lastFailure);
 
 /// <summary>

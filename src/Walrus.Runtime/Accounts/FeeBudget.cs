@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Accounts;
 
 /// <summary>The priority of a transaction when the budget runs low. Each level leaves part of the budget for higher levels.</summary>
 internal enum FeePriority

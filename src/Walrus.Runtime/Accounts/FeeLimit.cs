@@ -4,16 +4,17 @@ using System.Globalization;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Accounts;
 
 /// <summary>
 /// Applies one <see cref="FeeBudget"/> to all transactions of this process. It also runs as a job that settles offers with an unknown

@@ -4,7 +4,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Accounts;
 
 /// <summary>Calculates expected and actual transaction fees from the ledger's state.</summary>
 internal static class FeeQuotes

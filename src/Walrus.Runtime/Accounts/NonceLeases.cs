@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Accounts;
 
 /// <summary>
 /// Tracks the nonces of an account's in-flight transactions. Leases expire because the ledger accepts no gaps, and a process that dies

@@ -1,11 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Bookmarks;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Accounts;
 
 /// <summary>The limits on a process's automatic spending, and the key and file that they depend on.</summary>
 internal sealed record SpendingDependencies

@@ -1,14 +1,14 @@
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>Lets a storage challenge run to completion while the clock of a development network is being advanced.</summary>
-public sealed class ChallengePace(
+internal sealed class ChallengePace(
     LedgerReplica replica, CommitteeDirectory committees, ClusterNodes nodes, IGrainFactory grains, NetworkClock clock)
 {
     private const ulong SecondMs = 1000;

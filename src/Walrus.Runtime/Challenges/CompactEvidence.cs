@@ -9,7 +9,7 @@ using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>Assembles the part of one round's transcript that concerns column blobs.</summary>
 internal sealed class CompactEvidence(

@@ -6,12 +6,12 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>Collects the evidence for a dispute, which consists of both nodes' challenge values and the disputed node's proofs.</summary>
-public sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients)
+internal sealed class DisputeEvidence(LedgerReplica replica, CommitteeDirectory committees, StorageNodeClients clients)
 {
     /// <summary>
     /// Fetches the values that the two nodes disagree about. Returns null if the disputing node's answers now match the disputed answers,

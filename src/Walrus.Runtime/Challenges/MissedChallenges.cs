@@ -1,8 +1,8 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>
 /// Detects a storage challenge that was due but did not take place. In that case no node loses its reward, but no data was proven either.

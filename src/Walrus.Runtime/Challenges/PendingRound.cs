@@ -1,10 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Epochs;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>A round of the storage challenge for which a quorum has revealed its nonces, but which nobody has opened yet.</summary>
 /// <param name="OpensWithoutChainAt">

@@ -1,21 +1,21 @@
 using System.Collections.Frozen;
 using Walrus.Client.Reading;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>Thrown when a read times out while reads are paused for a storage challenge.</summary>
-public sealed class ReadsPausedException() : Exception(HeldRead.Message);
+internal sealed class ReadsPausedException() : Exception(HeldRead.Message);
 
 /// <summary>
 /// Pauses reads of the blobs that a storage challenge samples, so that no node can answer with other nodes' slivers. Before a round is
 /// opened, this affects every eligible blob. Afterwards, it affects only the sampled blobs.
 /// </summary>
-public sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
+internal sealed class ReadPause(LedgerReplica replica, NetworkClock clock)
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Recheck = TimeSpan.FromMilliseconds(250);

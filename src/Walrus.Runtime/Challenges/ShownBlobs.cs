@@ -1,10 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>Ledger queries for the blobs that a storage challenge samples.</summary>
-public static class ShownBlobs
+internal static class ShownBlobs
 {
     /// <summary>
     /// Returns whether a blob was challenged in this epoch and has since been deleted or found invalid. The symbols of such a blob are

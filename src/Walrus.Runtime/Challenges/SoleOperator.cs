@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>Determines whether this process's operator has the keys of all committee members.</summary>
 /// <param name="replica">Provides the committee members.</param>

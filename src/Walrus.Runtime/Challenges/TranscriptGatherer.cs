@@ -4,17 +4,18 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>Assembles the transcript of the current epoch's storage challenge from the ledger and the nodes.</summary>
-public sealed class TranscriptGatherer(
+internal sealed class TranscriptGatherer(
     LedgerReplica replica, LedgerHistory history, LedgerArchive archive, CommitteeDirectory committees,
     StorageNodeClients clients, DisputeEvidence evidence)
 {

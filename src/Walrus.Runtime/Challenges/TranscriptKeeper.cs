@@ -4,19 +4,19 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Auditing;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Challenges;
+namespace Walrus.Runtime.Challenges;
 
 /// <summary>
 /// Collects the transcript of each epoch's storage challenge after the dispute period, and stores the last ten. This is necessary because
 /// nodes serve their answers only until the epoch ends.
 /// </summary>
-public sealed partial class TranscriptKeeper(
+internal sealed partial class TranscriptKeeper(
     TranscriptGatherer gatherer, LedgerReplica replica, NetworkClock clock, string folder, ILogger<TranscriptKeeper> logger)
     : BackgroundService, IWakingJob
 {

@@ -3,27 +3,27 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Availability;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Proofs;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints;
 
 /// <summary>
 /// Thrown when a proof is temporarily unavailable, because the committee is not signing or too many requests are waiting.
 /// </summary>
-public sealed class ProofUnavailableException(string message) : Exception(message);
+internal sealed class ProofUnavailableException(string message) : Exception(message);
 
 /// <summary>
 /// Creates availability proofs for the head block. Concurrent requests share one checkpoint, and there is a delay between checkpoints, so
 /// the nodes sign at most a few times a second regardless of load.
 /// </summary>
-public sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock) : BackgroundService, IWakingJob
+internal sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock) : BackgroundService, IWakingJob
 {
     private const int Waiting = 1024;
     private const int Together = 256;

@@ -4,20 +4,20 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints;
 
 /// <summary>
 /// Requests signatures from the members of a header's committee until it has a quorum. It starts with just enough members, rotating the
 /// selection each time, and contacts the rest only if some do not respond.
 /// </summary>
-public sealed partial class CheckpointGatherer(
+internal sealed partial class CheckpointGatherer(
     LedgerReplica replica, StorageNodeClients nodes, NetworkClock clock, ILogger<CheckpointGatherer> logger)
 {
     private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);

@@ -1,18 +1,19 @@
 using Walrus.Core.Bcs;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Errors;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints;
 
 /// <summary>
 /// Verifies the journal against the blocks that the committee signed before this process started. If a signed block is missing from the
 /// journal or has been replaced, the process signs no further blocks.
 /// </summary>
-public sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replica, LedgerArchive archive)
+internal sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica replica, LedgerArchive archive)
 {
     private readonly Lock _lock = new();
     private Task? _check;

@@ -2,20 +2,22 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
+using Walrus.Runtime.Checkpoints.Sources;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints;
 
 /// <summary>
 /// Obtains and stores checkpoints for this process. A block that changes the epoch gets a permanent checkpoint immediately, and the head
 /// gets one every second while blocks are arriving. Checkpoints from the source are verified against the blocks that this process executed.
 /// </summary>
-public sealed partial class CheckpointKeeper(
+internal sealed partial class CheckpointKeeper(
     LedgerReplica replica, LedgerFounding founding, ICheckpointStore store, CheckpointGuard guard,
     ICheckpointSource source, NetworkClock clock, ILogger<CheckpointKeeper> logger)
     : BackgroundService, IWakingJob

@@ -1,19 +1,20 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints;
 
 /// <summary>
 /// Signs blocks for a node. It signs only headers that its own process computed by executing the journal, never a header from a caller, so
 /// it cannot sign two headers for one height.
 /// </summary>
-public sealed class CheckpointSigner(
+internal sealed class CheckpointSigner(
     LedgerReplica replica, LedgerArchive archive, ICheckpointStore store, CheckpointGuard guard, NetworkClock clock)
 {
     private static readonly TimeSpan HeaderTimeout = TimeSpan.FromSeconds(2);

@@ -3,13 +3,13 @@ using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints;
 
 /// <summary>
 /// Holds the headers that this process computed by executing blocks. It keeps the last few thousand headers, and every header that changed
 /// the epoch. This class is thread-safe.
 /// </summary>
-public sealed class ExecutedHeaders
+internal sealed class ExecutedHeaders
 {
     private const int Kept = 4096;
 

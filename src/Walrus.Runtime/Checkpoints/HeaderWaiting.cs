@@ -1,10 +1,10 @@
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints;
 
 /// <summary>Extension methods that wait for the local replica to reach a block.</summary>
-public static class HeaderWaiting
+internal static class HeaderWaiting
 {
     /// <summary>
     /// Waits until the replica's head is at or above <paramref name="height"/>. Returns false if <paramref name="limit"/> elapses first.

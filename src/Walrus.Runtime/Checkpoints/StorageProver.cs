@@ -6,13 +6,13 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Evm;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints;
 
 /// <summary>Thrown when a blob has no certified permanent copy, so its storage cannot be proven to a contract.</summary>
 internal sealed class BlobNotPermanentException(BlobId blob, string cause) : Exception($"the blob {blob} {cause}");

@@ -1,10 +1,19 @@
 using System.Runtime.ExceptionServices;
 using Walrus.Consensus;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
-using Request = Walrus.Consensus.Request;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+using Walrus.Runtime.Consensus.Blocks;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
+using Request = Walrus.Consensus.Messages.Request;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus;
 
 /// <summary>The I/O operations of the consensus loop. Messages may be lost, and results are delivered as events.</summary>
 internal interface IConsensusIo

@@ -1,10 +1,13 @@
 using Microsoft.Extensions.Hosting;
-using Walrus.Consensus;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Consensus.Committees;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus;
 
 /// <summary>
 /// Runs the <see cref="ConsensusLoop"/> in a real process, once the ledger has switched to ordering by the committee. If the loop fails,

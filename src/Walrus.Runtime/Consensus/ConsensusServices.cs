@@ -1,9 +1,15 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.StorageNodes;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Consensus.Blocks;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Replication.Following;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus;
 
 /// <summary>The dependencies that a process needs when the committee orders the ledger.</summary>
 internal sealed record ConsensusDependencies

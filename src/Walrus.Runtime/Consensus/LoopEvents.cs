@@ -1,7 +1,11 @@
 using System.Threading.Channels;
 using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+using Walrus.Runtime.Consensus.Voters;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus;
 
 /// <summary>An event that the <see cref="ConsensusLoop"/> must handle.</summary>
 internal closed record LoopEvent

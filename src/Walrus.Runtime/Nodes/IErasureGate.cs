@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Runtime.Nodes;
 
 /// <summary>
 /// Prevents a node from erasing slivers that it would need if the ledger were restored from a recovery copy. The methods are thread-safe

@@ -1,9 +1,9 @@
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Grains.Nodes.Shards;
+namespace Walrus.Runtime.Nodes;
 
 /// <summary>The shards that a node has gained and is still copying from their former owners.</summary>
-public sealed class IncomingShards
+internal sealed class IncomingShards
 {
     internal ShardTable? Table { get; init; }
 

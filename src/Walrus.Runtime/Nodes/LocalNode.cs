@@ -2,21 +2,20 @@ using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes.Shards;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Runtime.Nodes;
 
 /// <summary>
 /// The identity and disk of a storage node that this process hosts. All other information about the node is on the ledger.
 /// </summary>
-public sealed class LocalNode
+internal sealed class LocalNode
 {
     private const long LeastFreeBytes = 64 << 10;
 
@@ -162,7 +161,7 @@ public sealed class LocalNode
 }
 
 /// <summary>The storage nodes of this process.</summary>
-public sealed class LocalNodes(IEnumerable<LocalNode> nodes)
+internal sealed class LocalNodes(IEnumerable<LocalNode> nodes)
 {
     private readonly Dictionary<string, LocalNode> _byName = nodes.ToDictionary(static node => node.Name, StringComparer.Ordinal);
 
@@ -170,13 +169,13 @@ public sealed class LocalNodes(IEnumerable<LocalNode> nodes)
     public IReadOnlyList<LocalNode> All => [.. _byName.Values.OrderBy(static node => node.Index)];
 
     /// <summary>Returns the node with the given name.</summary>
-    /// <exception cref="Contracts.Nodes.NodeUnavailableException">This process does not host it.</exception>
+    /// <exception cref="Walrus.Runtime.Contracts.NodeUnavailableException">This process does not host it.</exception>
     public LocalNode Get(string name) =>
-        _byName.TryGetValue(name, out LocalNode? node) ? node : throw new Contracts.Nodes.NodeUnavailableException(name);
+        _byName.TryGetValue(name, out LocalNode? node) ? node : throw new Walrus.Runtime.Contracts.NodeUnavailableException(name);
 }
 
 /// <summary>How a node behaves in storage challenges. Developers can make a node misbehave to see how that is detected.</summary>
-public enum ChallengeConduct
+internal enum ChallengeConduct
 {
     /// <summary>The node follows the protocol.</summary>
     Honest,

@@ -3,13 +3,13 @@ using System.Diagnostics.Metrics;
 using Walrus.Client.Reading;
 using Walrus.Client.Watching;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Runtime.Nodes;
 
 /// <summary>
 /// Counts the failures of storage nodes that this process's reads and recoveries observe, including invalid data. The counts are also
 /// published on the <c>Walrus</c> meter.
 /// </summary>
-public sealed class PeerObservations : INodeObserver
+internal sealed class PeerObservations : INodeObserver
 {
     private readonly ConcurrentDictionary<(string Node, NodeObservationKind Kind), long> _counts = new();
     private readonly Counter<long> _counter;

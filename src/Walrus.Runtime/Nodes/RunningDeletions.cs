@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Runtime.Nodes;
 
 /// <summary>
 /// Tracks the blobs that a node is currently deleting. A blob can be registered again during its deletion, and must not be confirmed then.

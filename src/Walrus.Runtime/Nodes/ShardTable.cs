@@ -5,7 +5,7 @@ using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Nodes;
+namespace Walrus.Runtime.Nodes;
 
 /// <summary>
 /// The in-memory state of one node's shards, with one row per shard. The node's healer updates a row's repair counters and its list of

@@ -1,12 +1,12 @@
 using Orleans.Runtime.MembershipService.SiloMetadata;
 
-namespace Walrus.Grains.Placement;
+namespace Walrus.Runtime.Placement;
 
 /// <summary>
 /// Tracks which storage nodes are currently hosted by this cluster's silos. Nodes that are down or in another cluster have no grains here,
 /// and can be reached only over HTTP.
 /// </summary>
-public sealed class ClusterNodes(ISiloStatusOracle silos, ISiloMetadataCache metadata)
+internal sealed class ClusterNodes(ISiloStatusOracle silos, ISiloMetadataCache metadata)
 {
     /// <summary>Returns whether an active silo hosts the node with this name.</summary>
     public bool Hosts(string node) => silos.GetApproximateSiloStatuses(onlyActive: true).Keys.Any(silo => IsHostedBy(metadata, silo, node));

@@ -1,7 +1,7 @@
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Walrus.Ledger.Releases;
 
-namespace Walrus.Grains.Placement;
+namespace Walrus.Runtime.Placement;
 
 /// <summary>The releases that the processes of this cluster run.</summary>
 internal sealed class ClusterRelease(ISiloStatusOracle silos, ISiloMetadataCache metadata)

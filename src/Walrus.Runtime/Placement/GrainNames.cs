@@ -4,7 +4,7 @@ using Orleans.Configuration;
 using Orleans.Metadata;
 using Orleans.Serialization.TypeSystem;
 
-namespace Walrus.Grains.Placement;
+namespace Walrus.Runtime.Placement;
 
 /// <summary>
 /// Names one of our grain classes. Orleans loads the grains of every referenced assembly into every silo, and refuses two with one name. So

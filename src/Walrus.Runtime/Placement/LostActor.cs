@@ -1,13 +1,13 @@
 using Orleans.Runtime.GrainDirectory;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Placement;
+namespace Walrus.Runtime.Placement;
 
 /// <summary>
 /// Helpers for calling an actor whose process may die during the call. The next call then finds the actor in another process.
 /// </summary>
-public static class LostActor
+internal static class LostActor
 {
     // This is long enough for an unresponsive machine to miss its probes and be declared dead, and for one more call after that.
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);

@@ -1,17 +1,17 @@
 using Orleans.Placement;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Orleans.Runtime.Placement;
-using Walrus.Grains.Contracts.Nodes;
+using Walrus.Runtime.Contracts;
 
-namespace Walrus.Grains.Placement;
+namespace Walrus.Runtime.Placement;
 
 /// <summary>Places a grain on the silo that hosts the storage node named in its key. See <see cref="NodePinnedDirector"/>.</summary>
 [AttributeUsage(AttributeTargets.Class)]
-public sealed class NodePinnedAttribute() : PlacementAttribute(NodePinned.Singleton);
+internal sealed class NodePinnedAttribute() : PlacementAttribute(NodePinned.Singleton);
 
 /// <summary>A strategy that places grains by storage node. The node's name is the grain key up to the last slash.</summary>
 [GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("walrus.node-pinned")]
-public sealed class NodePinned : PlacementStrategy
+internal sealed class NodePinned : PlacementStrategy
 {
     /// <summary>The silo metadata key for the comma-separated names of the storage nodes that the silo hosts.</summary>
     public const string MetadataKey = "nodes";

@@ -1,6 +1,6 @@
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Placement;
+namespace Walrus.Runtime.Placement;
 
 /// <summary>
 /// Tells a caller that can do without an actor when to stop waiting for it. A frozen process stays a member of the cluster for 15 seconds,

@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication;
 
 /// <summary>
 /// Copies a single server's changes to its sliver disks, so that they survive the loss of the data folder. This service exists only on a

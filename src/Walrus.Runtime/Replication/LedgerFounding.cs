@@ -6,7 +6,7 @@ using Walrus.Ledger.Networks;
 using Walrus.Ledger.Stores;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication;
 
 /// <summary>
 /// Founds a network. The genesis is written with a compare-and-swap at journal position 0, so the first writer wins and the others check
@@ -14,7 +14,7 @@ namespace Walrus.Grains.Ledger;
 /// </summary>
 /// <param name="Genesis">The network this process belongs to.</param>
 /// <param name="Signatures">Checks the committee's signatures.</param>
-public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatures)
+internal sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatures)
 {
     /// <summary>Checks the committee's certificates.</summary>
     public ICertificateVerifier Certificates { get; } = new CertificateVerifier(Signatures);
@@ -63,6 +63,6 @@ public sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signatur
 }
 
 /// <summary>Thrown when the journal's genesis differs from the network settings that this process was started with.</summary>
-public sealed class WrongNetworkException(NetworkId expected, NetworkId actual)
+internal sealed class WrongNetworkException(NetworkId expected, NetworkId actual)
     : Exception($"The ledger's journal belongs to network {actual}, but this process was started for network {expected}: "
         + "shards, epoch duration, nodes and keys are fixed at genesis.");

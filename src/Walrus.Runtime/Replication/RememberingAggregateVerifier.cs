@@ -3,13 +3,13 @@ using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication;
 
 /// <summary>
 /// Caches the results of aggregate signature checks, whether valid or invalid, so that a certificate's pairing is computed only once. That
 /// happens on any thread before its transaction is ordered, and is not repeated during execution.
 /// </summary>
-public sealed class RememberingAggregateVerifier(IAggregateVerifier inner) : IAggregateVerifier
+internal sealed class RememberingAggregateVerifier(IAggregateVerifier inner) : IAggregateVerifier
 {
     private const int Capacity = 4096;
 

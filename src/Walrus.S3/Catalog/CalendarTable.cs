@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.S3.Catalog;
 

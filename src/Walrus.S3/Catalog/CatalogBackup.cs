@@ -3,7 +3,7 @@ using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 using Walrus.Core.Files;
-using Walrus.Storage;
+using Walrus.Storage.Postgres;
 
 namespace Walrus.S3.Catalog;
 

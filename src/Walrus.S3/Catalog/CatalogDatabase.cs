@@ -1,10 +1,10 @@
 using System.Data;
 using System.Data.Common;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
 
 namespace Walrus.S3.Catalog;
 

@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
 using Walrus.Storage;
 using Walrus.Storage.Bookmarks;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.S3.Catalog;
 

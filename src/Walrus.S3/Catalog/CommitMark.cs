@@ -1,6 +1,6 @@
 using System.Data.Common;
 using System.Text.Json;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.S3.Catalog;
 

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Walrus.Grains.Jobs;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.Storage.Journals;
 
 namespace Walrus.S3.Catalog;

@@ -2,7 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using System.Security.Cryptography;
 using Walrus.S3.Model;
-using Calendar = Walrus.Grains.Time.Calendar;
+using Calendar = Walrus.Runtime.Operations.Time.Calendar;
 
 namespace Walrus.S3.Catalog;
 

@@ -1,6 +1,6 @@
 using System.Data.Common;
 using Npgsql;
-using Walrus.Storage;
+using Walrus.Storage.Postgres;
 
 namespace Walrus.S3.Catalog;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.S3.Catalog;
 

@@ -1,5 +1,5 @@
-using Walrus.Grains.Placement;
 using Walrus.Ledger.Releases;
+using Walrus.Runtime.Placement;
 
 namespace Walrus.S3.Catalog;
 

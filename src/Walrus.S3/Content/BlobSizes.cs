@@ -1,6 +1,6 @@
 using Walrus.Core.Parameters;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;

@@ -1,8 +1,8 @@
 using Walrus.Core.Encoding;
 using Walrus.Core.Quilts;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Errors;
+using Walrus.Runtime.Accounts;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 

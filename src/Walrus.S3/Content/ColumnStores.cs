@@ -3,9 +3,9 @@ using Walrus.Client.Health;
 using Walrus.Core.Encoding;
 using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 

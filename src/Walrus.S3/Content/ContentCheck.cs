@@ -1,6 +1,6 @@
 using Walrus.Client.Reading;
 using Walrus.Core;
-using Walrus.Http;
+using Walrus.Runtime.Http;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 

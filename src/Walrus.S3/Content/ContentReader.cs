@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Walrus.Client.Reading;
 using Walrus.Core;
 using Walrus.Core.Identifiers;
-using Walrus.Http;
+using Walrus.Runtime.Http;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 

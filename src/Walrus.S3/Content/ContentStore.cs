@@ -1,7 +1,7 @@
 using System.Threading.RateLimiting;
 using Walrus.Core.Encoding;
-using Walrus.Grains.Time;
-using Walrus.Http;
+using Walrus.Runtime.Http;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Model;

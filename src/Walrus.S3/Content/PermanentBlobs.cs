@@ -6,9 +6,9 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Blobs.Renewing;
-using Walrus.Http;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Http;
 using Walrus.S3.Model;
 using Walrus.Storage.Spooling;
 

@@ -4,7 +4,7 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Epochs;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;

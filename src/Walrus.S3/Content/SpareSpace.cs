@@ -1,12 +1,12 @@
 using System.Threading.RateLimiting;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Ledger;
-using Walrus.Http;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Http;
 
 namespace Walrus.S3.Content;
 

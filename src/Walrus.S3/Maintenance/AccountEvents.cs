@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;

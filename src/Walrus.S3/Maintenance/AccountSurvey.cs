@@ -1,10 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Renewing;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance;

@@ -1,9 +1,9 @@
 using System.Threading.RateLimiting;
 using Walrus.Core.Identifiers;
-using Walrus.Http;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Http;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Snapshots;

@@ -2,9 +2,9 @@ using System.Globalization;
 using Walrus.Client.Health;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.S3.Maintenance;
 

@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Blobs.Renewing;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Hosting;
 using Orleans.Placement;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Moving;

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Walrus.Client.Text;
 using Walrus.Client.Watching;
-using Walrus.Grains.Outlook;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Maintenance;

@@ -1,7 +1,7 @@
 using Walrus.Client.Json;
 using Walrus.Client.Text;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Maintenance;

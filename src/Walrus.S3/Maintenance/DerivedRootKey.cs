@@ -1,5 +1,5 @@
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 

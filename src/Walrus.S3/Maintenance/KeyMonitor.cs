@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using KeyUses = System.Collections.Generic.Dictionary<string, System.DateTimeOffset>;

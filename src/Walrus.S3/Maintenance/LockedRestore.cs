@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Threading.RateLimiting;
 using Walrus.Client.S3;
-using Walrus.Grains.Time;
-using Walrus.Http;
+using Walrus.Runtime.Http;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Snapshots;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Jobs;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;

@@ -4,7 +4,7 @@ using Walrus.Client.Reading;
 using Walrus.Core;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
-using Walrus.Http;
+using Walrus.Runtime.Http;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 

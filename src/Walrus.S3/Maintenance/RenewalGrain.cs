@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Orleans.Placement;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance.Snapshots;
 

@@ -1,9 +1,9 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Blobs.Renewing;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;

@@ -1,6 +1,6 @@
 using Walrus.Client.Text;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;

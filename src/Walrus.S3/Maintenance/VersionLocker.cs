@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Walrus.Client.Reading;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;

@@ -1,5 +1,5 @@
 using Walrus.Client.Reading;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.S3.Model;
 

@@ -1,6 +1,6 @@
 using Walrus.Client.S3;
 using Walrus.Client.Text;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.S3.Model;
 

@@ -1,7 +1,7 @@
 using Walrus.Client.S3;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;

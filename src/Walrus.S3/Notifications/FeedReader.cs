@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 

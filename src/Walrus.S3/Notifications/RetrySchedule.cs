@@ -1,4 +1,4 @@
-using Walrus.Grains.Notifying;
+using Walrus.Runtime.Operations.Notifying;
 
 namespace Walrus.S3.Notifications;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Walrus.Grains.Notifying;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Notifying;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 

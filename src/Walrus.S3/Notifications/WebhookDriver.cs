@@ -3,9 +3,9 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.GrainDirectory;
 using Walrus.Client.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;

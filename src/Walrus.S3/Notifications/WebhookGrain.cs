@@ -1,9 +1,10 @@
 using Microsoft.Extensions.Hosting;
 using Orleans.Placement;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Notifying;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Notifying;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance.Snapshots;
 

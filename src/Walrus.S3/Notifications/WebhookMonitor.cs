@@ -2,9 +2,9 @@ using System.Diagnostics.Metrics;
 using Walrus.Client.Health;
 using Walrus.Client.S3;
 using Walrus.Client.Watching;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Outlook;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 

@@ -1,4 +1,4 @@
-using Walrus.Grains.Notifying;
+using Walrus.Runtime.Operations.Notifying;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;

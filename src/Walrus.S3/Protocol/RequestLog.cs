@@ -3,8 +3,8 @@ using System.Threading.RateLimiting;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Text;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol;

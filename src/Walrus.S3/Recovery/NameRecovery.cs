@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance.Snapshots;
 

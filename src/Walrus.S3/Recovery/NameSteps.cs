@@ -1,6 +1,6 @@
 using System.Threading.RateLimiting;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance.Snapshots;
 

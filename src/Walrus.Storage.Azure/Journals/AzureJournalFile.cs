@@ -3,7 +3,7 @@ using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Storage.Journals;
+namespace Walrus.Storage.Azure.Journals;
 
 /// <summary>Reads a segment's blob by position. Downloads start small for single records, and grow for sequential reads.</summary>
 internal sealed class AzureJournalFile(AppendBlobClient blob) : IStorageFile

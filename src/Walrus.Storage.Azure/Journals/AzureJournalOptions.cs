@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 
-namespace Walrus.Storage.Journals;
+namespace Walrus.Storage.Azure.Journals;
 
 /// <summary>Settings of an <see cref="AzureLedgerJournal"/>.</summary>
-public sealed record AzureJournalOptions
+internal sealed record AzureJournalOptions
 {
     /// <summary>The prefix of the journal's blob names; one container can hold several journals.</summary>
     public string Prefix { get; init; } = "ledger/";

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
+using Walrus.Storage.Journals;
 
-namespace Walrus.Storage.Journals;
+namespace Walrus.Storage.Azure.Journals;
 
 /// <summary>
 /// Reads and verifies the records of an Azure journal across segments, up to its current end. It can resume after the journal grows.

@@ -1,14 +1,15 @@
 using System.Runtime.CompilerServices;
 using Azure.Storage.Blobs;
+using Walrus.Storage.Journals;
 
-namespace Walrus.Storage.Journals;
+namespace Walrus.Storage.Azure.Journals;
 
 /// <summary>
 /// A journal in append blobs, stored as segments of records with chained checksums. There is no lock. Instead, every append is conditional
 /// on the segment's length, so one of two competing writers gets a conflict, and each segment is sealed before the next is started. The
 /// format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
-public sealed class AzureLedgerJournal : ILedgerJournal
+internal sealed class AzureLedgerJournal : ILedgerJournal
 {
     private readonly AzureJournalOptions _options;
     private readonly AzureSegments _segments;

@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using Walrus.Storage.Journals;
 
-namespace Walrus.Storage.Journals;
+namespace Walrus.Storage.Azure.Journals;
 
 /// <summary>
 /// The header of a segment in Azure. It extends the local segment header with the length and hash of the previous segment.

@@ -3,8 +3,9 @@ using Azure;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
+using Walrus.Storage.Journals;
 
-namespace Walrus.Storage.Journals;
+namespace Walrus.Storage.Azure.Journals;
 
 /// <summary>Lists, creates and conditionally appends to the blobs that hold a journal's segments.</summary>
 internal sealed class AzureSegments(BlobContainerClient container, string prefix)

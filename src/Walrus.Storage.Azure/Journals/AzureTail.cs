@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
+using Walrus.Storage.Journals;
 
-namespace Walrus.Storage.Journals;
+namespace Walrus.Storage.Azure.Journals;
 
 /// <summary>Tracks the last segment of an Azure journal, and the position in it at which the writer appends.</summary>
 internal sealed class AzureTail(long number, AzureSegmentHead head, JournalPoint end, int blocks, IncrementalHash hash) : IDisposable

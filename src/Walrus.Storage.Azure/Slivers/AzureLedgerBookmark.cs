@@ -2,12 +2,12 @@ using Azure;
 using Azure.Storage.Blobs;
 using Walrus.Storage.Bookmarks;
 
-namespace Walrus.Storage.Slivers;
+namespace Walrus.Storage.Azure.Slivers;
 
 /// <summary>A bookmark that is stored in a blob next to a store's slivers.</summary>
 /// <param name="container">The store's container.</param>
 /// <param name="prefix">The prefix of the store's blob names.</param>
-public sealed class AzureLedgerBookmark(BlobContainerClient container, string prefix) : ILedgerBookmark
+internal sealed class AzureLedgerBookmark(BlobContainerClient container, string prefix) : ILedgerBookmark
 {
     private readonly BlobClient _blob = container.GetBlobClient(prefix + "ledger");
 

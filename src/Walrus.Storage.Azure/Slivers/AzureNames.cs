@@ -1,7 +1,8 @@
 using System.Globalization;
 using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers;
 
-namespace Walrus.Storage.Slivers;
+namespace Walrus.Storage.Azure.Slivers;
 
 /// <summary>
 /// Builds the names of a store's blobs. All names except that of the identity blob include the store id, so a wiped store never sees blobs

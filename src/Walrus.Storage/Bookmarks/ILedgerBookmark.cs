@@ -4,7 +4,7 @@ namespace Walrus.Storage.Bookmarks;
 /// Records the last ledger block that a sliver store processed, and is stored next to the slivers. If a ledger does not contain this block,
 /// the slivers belong to a different ledger. The bytes are opaque. Not thread-safe.
 /// </summary>
-public interface ILedgerBookmark
+internal interface ILedgerBookmark
 {
     /// <summary>Reads the bookmark without modifying anything. Returns null if there is no intact bookmark.</summary>
     /// <exception cref="StorageFormatException">The bookmark has an unsupported format version.</exception>

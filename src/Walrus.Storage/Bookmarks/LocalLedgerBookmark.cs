@@ -5,7 +5,7 @@ namespace Walrus.Storage.Bookmarks;
 
 /// <summary>A bookmark in the folder of a sliver store. The bytes are described in <c>docs/reference/storage-format.md</c>.</summary>
 /// <param name="folder">The store's folder. It is not created before the first write.</param>
-public sealed class LocalLedgerBookmark(string folder) : ILedgerBookmark
+internal sealed class LocalLedgerBookmark(string folder) : ILedgerBookmark
 {
     private EvidenceSlots? _slots;
     private ulong? _next;

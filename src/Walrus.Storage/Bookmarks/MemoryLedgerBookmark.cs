@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Bookmarks;
 
 /// <summary>An in-memory bookmark, for use with an in-memory sliver store.</summary>
-public sealed class MemoryLedgerBookmark : ILedgerBookmark
+internal sealed class MemoryLedgerBookmark : ILedgerBookmark
 {
     private volatile byte[]? _place;
 

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Checkpoints;
 /// Stores the committee's signatures for one process as opaque bytes. It keeps the hand-over of every epoch, and the newest checkpoint.
 /// Lost signatures can be collected again while their signers are available. Thread-safe.
 /// </summary>
-public interface ICheckpointStore : IAsyncDisposable
+internal interface ICheckpointStore : IAsyncDisposable
 {
     /// <summary>Durably stores the hand-over from an epoch's committee to the next, replacing any existing one.</summary>
     ValueTask PutHandoverAsync(Epoch epoch, ReadOnlyMemory<byte> handover);

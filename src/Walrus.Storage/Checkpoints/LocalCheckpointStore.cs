@@ -8,7 +8,7 @@ namespace Walrus.Storage.Checkpoints;
 /// Stores signatures in a folder. Each hand-over has its own file. Checkpoints are written alternately to two files, so that a torn write
 /// loses at most the newest one. The format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
-public sealed class LocalCheckpointStore : ICheckpointStore
+internal sealed class LocalCheckpointStore : ICheckpointStore
 {
     private const string HandoverPrefix = "handover-";
     private const string NewestName = "checkpoint";

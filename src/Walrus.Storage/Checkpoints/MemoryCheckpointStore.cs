@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Checkpoints;
 
 /// <summary>Stores signatures in memory. They are lost when the process exits.</summary>
-public sealed class MemoryCheckpointStore : ICheckpointStore
+internal sealed class MemoryCheckpointStore : ICheckpointStore
 {
     private readonly ConcurrentDictionary<Epoch, byte[]> _handovers = new();
     private readonly Lock _gate = new();

@@ -4,7 +4,7 @@ namespace Walrus.Storage.Devices;
 /// <param name="location">The location of the device.</param>
 /// <param name="inner">The error that the operating system reported.</param>
 /// <param name="holder">The process that holds the lock, if known.</param>
-public sealed class DeviceLockedException(string location, Exception? inner, LockHolder? holder)
+internal sealed class DeviceLockedException(string location, Exception? inner, LockHolder? holder)
     : StorageException($"{location} is locked by {holder?.ToString() ?? "another process"}.", inner)
 {
     /// <summary>Creates the exception for a lock whose holder is unknown.</summary>

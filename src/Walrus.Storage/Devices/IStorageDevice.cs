@@ -2,10 +2,10 @@ namespace Walrus.Storage.Devices;
 
 /// <summary>
 /// Abstracts the disk under a journal or sliver store as a flat set of named files, so that tests can inject faults
-/// (<see cref="FaultyDevice"/>) and simulate crashes (<see cref="MemoryDevice"/>). Errors are thrown as <see cref="IOException"/> or
+/// (a simulated device) and simulate crashes (<see cref="MemoryDevice"/>). Errors are thrown as <see cref="IOException"/> or
 /// <see cref="UnauthorizedAccessException"/>, as the operating system reports them.
 /// </summary>
-public interface IStorageDevice
+internal interface IStorageDevice
 {
     /// <summary>The location of the device, for use in messages.</summary>
     string Location { get; }

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Walrus.Storage.Devices;
 
 /// <summary>An open file of an <see cref="IStorageDevice"/>, read and written by position. Safe for concurrent use.</summary>
-public interface IStorageFile : IDisposable
+internal interface IStorageFile : IDisposable
 {
     /// <summary>The file's name within its device.</summary>
     string Name { get; }

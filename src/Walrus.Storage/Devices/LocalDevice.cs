@@ -6,7 +6,7 @@ using Walrus.Core.Files;
 namespace Walrus.Storage.Devices;
 
 /// <summary>A folder of the local file system.</summary>
-public sealed class LocalDevice : IStorageDevice
+internal sealed class LocalDevice : IStorageDevice
 {
     // errno EAGAIN on Linux and macOS; sharing and lock violation on Windows.
     private static readonly int[] LockedErrors = [11, 35, 32, 33];
@@ -103,7 +103,7 @@ public sealed class LocalDevice : IStorageDevice
 /// <summary>The file system does not support locks that exclude a second writer.</summary>
 /// <param name="location">The location of the device.</param>
 /// <param name="reason">How locking failed.</param>
-public sealed class DeviceLockMissingException(string location, string reason)
+internal sealed class DeviceLockMissingException(string location, string reason)
     : StorageException(
         $"{location} is on a file system without file locks ({reason}), so a second server could write there at the same time. "
             + "Choose a folder on another file system.");

@@ -5,7 +5,7 @@ namespace Walrus.Storage.Devices;
 /// <summary>The process that holds the lock of a file.</summary>
 /// <param name="Process">The process id.</param>
 /// <param name="IsFrozen">Whether the process is suspended, so that it holds the lock without making progress.</param>
-public sealed record LockHolder(int Process, bool IsFrozen)
+internal sealed record LockHolder(int Process, bool IsFrozen)
 {
     private const char Stopped = 'T';
     private const char Traced = 't';

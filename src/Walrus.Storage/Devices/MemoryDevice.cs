@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Devices;
 
 /// <summary>An in-memory disk for tests. Its files can be reopened after a simulated crash, or copied in their current state.</summary>
-public sealed class MemoryDevice : IStorageDevice
+internal sealed class MemoryDevice : IStorageDevice
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, MemoryFileContent> _files = new(StringComparer.Ordinal);

@@ -5,7 +5,7 @@ namespace Walrus.Storage.Events;
 /// <param name="Count">The number of events, which is at least one.</param>
 /// <param name="Height">The height of the block. Heights never decrease from one run to the next.</param>
 /// <param name="Bytes">The encoded events, which are opaque to the log.</param>
-public readonly record struct EventRun(ulong First, uint Count, ulong Height, ReadOnlyMemory<byte> Bytes)
+internal readonly record struct EventRun(ulong First, uint Count, ulong Height, ReadOnlyMemory<byte> Bytes)
 {
     /// <summary>The maximum length of a run in bytes (16 MiB). Readers never allocate more.</summary>
     public const int BytesMax = 16 << 20;

@@ -4,7 +4,7 @@ namespace Walrus.Storage.Events;
 /// Stores a ledger's events in order, so that events of any age can be read. The log is not part of the ledger: it is derived by executing
 /// the ledger, and can be rebuilt that way. Supports one writer and any number of concurrent readers.
 /// </summary>
-public interface ILedgerEventLog : IAsyncDisposable
+internal interface ILedgerEventLog : IAsyncDisposable
 {
     /// <summary>The position and block height at which the log starts.</summary>
     EventLogStart Start { get; }

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Events;
 /// An event log that is stored as segment files in a folder. Only the last segment can be torn, because each is synced before the next is
 /// created. The format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
-public sealed class LocalEventLog : ILedgerEventLog
+internal sealed class LocalEventLog : ILedgerEventLog
 {
     private const int SegmentBytesDefault = 16 << 20;
 
@@ -327,7 +327,7 @@ public sealed class LocalEventLog : ILedgerEventLog
 /// <summary>
 /// An event log is corrupt. If its folder and the snapshot and state folders are deleted, the next start rebuilds the log from the journal.
 /// </summary>
-public sealed class EventLogDamagedException(string file, string what)
+internal sealed class EventLogDamagedException(string file, string what)
     : StorageException($"The event log is damaged: {file}: {what}. "
         + "Delete its folder and those of the snapshots and the state: the next start rebuilds it from the journal.")
 {

@@ -4,7 +4,7 @@ namespace Walrus.Storage.Events;
 
 /// <summary>Keeps the newest events in memory, up to a size limit. They are lost when the process exits.</summary>
 /// <param name="bytesMax">The size limit in bytes. When it is exceeded, the events of the oldest blocks are discarded.</param>
-public sealed class MemoryEventLog(long bytesMax = MemoryEventLog.BytesDefault) : ILedgerEventLog
+internal sealed class MemoryEventLog(long bytesMax = MemoryEventLog.BytesDefault) : ILedgerEventLog
 {
     /// <summary>The default size limit, 64 MiB.</summary>
     public const long BytesDefault = 64 << 20;

@@ -4,7 +4,7 @@ namespace Walrus.Storage.Journals;
 /// The ledger's journal: opaque records at positions 0, 1, 2 …, appended by one writer and followed by any number of readers.
 /// Every member may be called from several threads at once.
 /// </summary>
-public interface ILedgerJournal : IAsyncDisposable
+internal interface ILedgerJournal : IAsyncDisposable
 {
     /// <summary>
     /// Takes the exclusive lock, or confirms that this instance still holds it. Then verifies the stored records, truncates a torn tail

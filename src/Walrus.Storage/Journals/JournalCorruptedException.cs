@@ -4,7 +4,7 @@ namespace Walrus.Storage.Journals;
 /// <param name="file">The damaged file or table.</param>
 /// <param name="offset">The location of the damage: a byte offset in a file, or a record position in a table.</param>
 /// <param name="what">A description of the damage.</param>
-public sealed class JournalCorruptedException(string file, long offset, string what)
+internal sealed class JournalCorruptedException(string file, long offset, string what)
     : StorageException(
         $"The ledger journal is damaged: {file}, position {offset}: {what}. " +
         "Nothing was changed. Restore the journal from a backup, or copy it from another replica of the ledger.")

@@ -5,5 +5,5 @@ namespace Walrus.Storage.Journals;
 /// </summary>
 /// <param name="location">The journal's folder or database.</param>
 /// <param name="inner">The error that the device reported.</param>
-public sealed class JournalFullException(string location, Exception? inner = null)
+internal sealed class JournalFullException(string location, Exception? inner = null)
     : StorageException($"The disk of the ledger's journal in {location} is full.", inner);

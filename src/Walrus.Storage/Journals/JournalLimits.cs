@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Journals;
 
 /// <summary>Limits that apply to all journal implementations.</summary>
-public static class JournalLimits
+internal static class JournalLimits
 {
     /// <summary>The maximum length of a record in bytes (16 MiB). Readers never allocate more.</summary>
     public const int RecordBytesMax = 16 << 20;

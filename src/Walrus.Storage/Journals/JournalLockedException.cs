@@ -5,7 +5,7 @@ namespace Walrus.Storage.Journals;
 /// <summary>Another process, or another handle in this one, is the writer of the journal.</summary>
 /// <param name="location">The journal's folder or database.</param>
 /// <param name="inner">The error from the attempt to take the lock.</param>
-public sealed class JournalLockedException(string location, Exception? inner = null)
+internal sealed class JournalLockedException(string location, Exception? inner = null)
     : StorageException(
         $"The ledger journal in {location} is in use by {(inner as DeviceLockedException)?.Holder?.ToString() ?? "another process"}; "
             + "only one may write it.",

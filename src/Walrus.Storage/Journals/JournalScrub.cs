@@ -6,7 +6,7 @@ namespace Walrus.Storage.Journals;
 /// </summary>
 /// <param name="journal">The journal; others may use it concurrently.</param>
 /// <param name="options">The rate limit.</param>
-public sealed class JournalScrub(ILedgerJournal journal, ScrubOptions? options = null)
+internal sealed class JournalScrub(ILedgerJournal journal, ScrubOptions? options = null)
 {
     private const long ReportBytes = 16 << 20;
 

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Journals;
 /// </summary>
 /// <param name="position">The position of the first record whose outcome is unknown.</param>
 /// <param name="inner">The error that the device reported.</param>
-public sealed class JournalUnknownOutcomeException(long position, Exception? inner = null)
+internal sealed class JournalUnknownOutcomeException(long position, Exception? inner = null)
     : StorageException($"Whether the records from position {position} on are durable is unknown: read the tail again first.", inner)
 {
     /// <summary>The position of the first record whose outcome is unknown.</summary>

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace Walrus.Storage.Journals;
 
 /// <summary>Settings of a <see cref="LocalLedgerJournal"/>.</summary>
-public sealed record LocalJournalOptions
+internal sealed record LocalJournalOptions
 {
     /// <summary>A new segment file is started once the current one has reached this many bytes (64 MiB).</summary>
     public long SegmentBytes { get; init; } = 64 << 20;

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Journals;
 /// records the durable head. One instance serves all writers and readers of a process, and other instances can read while it grows.
 /// The format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
-public sealed class LocalLedgerJournal : ILedgerJournal
+internal sealed class LocalLedgerJournal : ILedgerJournal
 {
     private const string LockName = "lock";
 

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Journals;
 /// An in-memory journal that several silos in one process can share. There is no other process to lock out, so writers are fenced only by
 /// the expected position. Disposing it has no effect, so the records stay readable for a silo that restarts.
 /// </summary>
-public sealed class MemoryLedgerJournal : ILedgerJournal
+internal sealed class MemoryLedgerJournal : ILedgerJournal
 {
     private readonly Lock _gate = new();
     private readonly List<ReadOnlyMemory<byte>> _records = [];

@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Slivers;
 
 /// <summary>A store that can corrupt its own data, for the "bit-rot" development fault.</summary>
-public interface IBitRot
+internal interface IBitRot
 {
     /// <summary>Flips one bit in each stored sliver with probability <paramref name="rate"/>, without updating its checksum.</summary>
     /// <param name="rate">The probability, from 0 to 1.</param>

@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Slivers;
 
 /// <summary>A sliver store that can read part of a sliver more cheaply than the whole sliver.</summary>
-public interface IPartialReads
+internal interface IPartialReads
 {
     /// <summary>
     /// Copies the same byte range from several slivers. The bytes are not verified, because checksums cover whole slivers.

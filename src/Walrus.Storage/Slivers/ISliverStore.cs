@@ -7,7 +7,7 @@ namespace Walrus.Storage.Slivers;
 /// <param name="Shard">The sliver's shard.</param>
 /// <param name="Axis">The sliver's axis.</param>
 /// <param name="Bcs">The BCS-encoded sliver.</param>
-public readonly record struct SliverPayload(ShardIndex Shard, Axis Axis, ReadOnlyMemory<byte> Bcs)
+internal readonly record struct SliverPayload(ShardIndex Shard, Axis Axis, ReadOnlyMemory<byte> Bcs)
 {
     /// <summary>Hints that blob reads do not normally request this sliver, so the store need not cache it.</summary>
     public bool IsRarelyRead { get; init; }
@@ -17,7 +17,7 @@ public readonly record struct SliverPayload(ShardIndex Shard, Axis Axis, ReadOnl
 /// Stores a node's slivers and blob metadata as opaque BCS bytes. All members are thread-safe. A put or delete is visible to reads when its
 /// task completes, and is durable after the next <see cref="FlushAsync"/>.
 /// </summary>
-public interface ISliverStore : IAsyncDisposable
+internal interface ISliverStore : IAsyncDisposable
 {
     /// <summary>
     /// A random id that is assigned when the store is created. If it is missing or differs from the id that the node recorded, the disk was

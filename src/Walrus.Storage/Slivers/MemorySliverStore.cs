@@ -6,7 +6,7 @@ namespace Walrus.Storage.Slivers;
 
 /// <summary>An in-memory sliver store, for tests and <c>--data memory</c>. Each put and each read copies the data once.</summary>
 /// <param name="newId">Generates store ids. If null, the operating system's random number generator is used.</param>
-public sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, IPartialReads, IBitRot, IEndIndex
+internal sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore, IPartialReads, IBitRot, IEndIndex
 {
     private readonly Func<Guid> _newId = newId ?? (() => new Guid(RandomNumberGenerator.GetBytes(16)));
     private readonly Lock _writer = new();

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Slivers;
 /// A stored entry does not match its checksum or cannot be read. The store has dropped the entry, so it can be stored again once it is
 /// recovered.
 /// </summary>
-public sealed class SliverCorruptedException : StorageException
+internal sealed class SliverCorruptedException : StorageException
 {
     /// <summary>Creates the exception for a damaged sliver.</summary>
     public SliverCorruptedException(SliverKey key, Exception? inner = null)

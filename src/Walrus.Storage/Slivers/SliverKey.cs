@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>Identifies a stored sliver by blob, shard and axis. Keys sort in that order.</summary>
-public readonly record struct SliverKey(BlobId Blob, ShardIndex Shard, Axis Axis) : IComparable<SliverKey>
+internal readonly record struct SliverKey(BlobId Blob, ShardIndex Shard, Axis Axis) : IComparable<SliverKey>
 {
     /// <inheritdoc/>
     public int CompareTo(SliverKey other)

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Slivers;
 /// <param name="Length">The length of each piece in bytes.</param>
 /// <param name="Distance">The number of bytes from the start of one piece to the start of the next.</param>
 /// <param name="Count">The number of pieces.</param>
-public readonly record struct SliverPieces(int SliverLength, int Offset, int Length, int Distance, int Count)
+internal readonly record struct SliverPieces(int SliverLength, int Offset, int Length, int Distance, int Count)
 {
     /// <summary>The total length of the pieces in bytes.</summary>
     public int TotalLength => Length * Count;

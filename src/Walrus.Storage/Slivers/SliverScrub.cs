@@ -4,7 +4,7 @@ namespace Walrus.Storage.Slivers;
 /// <param name="Entries">The number of metadata entries and slivers that were read.</param>
 /// <param name="Bytes">The number of bytes that were read.</param>
 /// <param name="Damaged">The number of damaged entries. The store has rewritten those that it could, and dropped the rest.</param>
-public sealed record ScrubReport(long Entries, long Bytes, long Damaged)
+internal sealed record ScrubReport(long Entries, long Bytes, long Damaged)
 {
     internal ScrubReport Plus(ScrubReport other) => new(Entries + other.Entries, Bytes + other.Bytes, Damaged + other.Damaged);
 }
@@ -14,7 +14,7 @@ public sealed record ScrubReport(long Entries, long Bytes, long Damaged)
 /// </summary>
 /// <param name="store">The store; others may use it concurrently.</param>
 /// <param name="options">The rate limit.</param>
-public sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null)
+internal sealed class SliverScrub(ISliverStore store, ScrubOptions? options = null)
 {
     private readonly ScrubOptions _options = options ?? new ScrubOptions();
 

@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Slivers;
 
 /// <summary>Limits that apply to all sliver store implementations.</summary>
-public static class SliverStoreLimits
+internal static class SliverStoreLimits
 {
     /// <summary>The maximum length of metadata or a sliver in bytes (128 MiB). The protocol's largest sliver is 44 MB.</summary>
     public const int PayloadBytesMax = 128 << 20;

@@ -18,7 +18,7 @@ namespace Walrus.Storage.Slivers;
 /// <param name="IndexRebuilds">
 /// The number of times that a damaged index was rebuilt since the store was opened. A rebuild loses no data.
 /// </param>
-public sealed record SliverStoreStatistics(
+internal sealed record SliverStoreStatistics(
     long Blobs, long Slivers, long LiveBytes, long StoredBytes, int Segments, long DamagedRecords, long CutBytes, string? Unwritable,
     long IndexRebuilds = 0)
 {

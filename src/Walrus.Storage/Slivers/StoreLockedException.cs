@@ -5,7 +5,7 @@ namespace Walrus.Storage.Slivers;
 /// <summary>Another process, or another handle in this one, has the sliver store open.</summary>
 /// <param name="location">The location of the store.</param>
 /// <param name="inner">The error from the attempt to take the lock.</param>
-public sealed class StoreLockedException(string location, Exception? inner = null)
+internal sealed class StoreLockedException(string location, Exception? inner = null)
     : StorageException(
         $"The sliver store in {location} is in use by {(inner as DeviceLockedException)?.Holder?.ToString() ?? "another process"}.", inner)
 {

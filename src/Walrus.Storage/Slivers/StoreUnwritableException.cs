@@ -6,7 +6,7 @@ namespace Walrus.Storage.Slivers;
 /// <param name="location">The location of the store.</param>
 /// <param name="reason">A human-readable reason.</param>
 /// <param name="inner">The exception that the device threw.</param>
-public sealed class StoreUnwritableException(string location, string reason, Exception? inner = null)
+internal sealed class StoreUnwritableException(string location, string reason, Exception? inner = null)
     : StorageException($"The sliver store in {location} takes no writes: {reason}", inner)
 {
     /// <summary>The location of the store.</summary>

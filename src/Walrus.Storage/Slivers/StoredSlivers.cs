@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Walrus.Storage.Slivers;
 
 /// <summary>The verified slivers from one batch read, in the order of their keys. The bytes are valid until this is disposed.</summary>
-public sealed class StoredSlivers : IDisposable
+internal sealed class StoredSlivers : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly ReadOnlyMemory<byte>?[] _slivers;

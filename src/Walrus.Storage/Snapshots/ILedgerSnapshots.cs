@@ -4,7 +4,7 @@ namespace Walrus.Storage.Snapshots;
 /// Stores copies of the ledger's state, each at a journal position, so that startup need not replay the whole history. Snapshots are only
 /// an optimization: the journal is authoritative and is never truncated. The frames are opaque to this store.
 /// </summary>
-public interface ILedgerSnapshots
+internal interface ILedgerSnapshots
 {
     /// <summary>The number of snapshots to keep, so that there is a fallback if one is damaged.</summary>
     const int Kept = 2;

@@ -9,7 +9,7 @@ namespace Walrus.Storage.Snapshots;
 /// Stores snapshots as files in a folder. Each is written under a temporary name, synced and renamed, so a snapshot file is always complete
 /// unless the disk damages it. Only one process may write at a time.
 /// </summary>
-public sealed class LocalLedgerSnapshots : ILedgerSnapshots
+internal sealed class LocalLedgerSnapshots : ILedgerSnapshots
 {
     private readonly IStorageDevice _device;
 
@@ -132,7 +132,7 @@ public sealed class LocalLedgerSnapshots : ILedgerSnapshots
 }
 
 /// <summary>A ledger snapshot is corrupt. The state can be rebuilt from an older snapshot or from the journal.</summary>
-public sealed class SnapshotDamagedException(string path, string what) : StorageException($"{path} is damaged: {what}.")
+internal sealed class SnapshotDamagedException(string path, string what) : StorageException($"{path} is damaged: {what}.")
 {
     /// <summary>The path of the damaged file.</summary>
     public string Path { get; } = path;

@@ -10,7 +10,7 @@ namespace Walrus.Storage.Spooling;
 /// up to a threshold, as far as the memory budget allows, and otherwise moves to an unlinked temporary file. A single writer fills the
 /// spool, after which it supports concurrent readers.
 /// </summary>
-public sealed class BlobSpool : IBlobSource, IAsyncDisposable
+internal sealed class BlobSpool : IBlobSource, IAsyncDisposable
 {
     /// <summary>The default number of bytes kept in memory before the spool moves to a file.</summary>
     public const int DefaultMemoryThreshold = 4 << 20;

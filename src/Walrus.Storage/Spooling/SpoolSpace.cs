@@ -10,7 +10,7 @@ namespace Walrus.Storage.Spooling;
 /// <param name="freeBytes">
 /// Returns the space available for bodies on a folder's disk. The default is the free space minus a reserve.
 /// </param>
-public sealed class SpoolSpace(
+internal sealed class SpoolSpace(
     string folder, long memoryBytes = long.MaxValue, long diskBytes = long.MaxValue, Func<string, long>? freeBytes = null)
 {
     private readonly Func<string, long> _freeBytes = freeBytes ?? SpoolDisk.FreeBytes;

@@ -1,7 +1,7 @@
 namespace Walrus.Storage.Spooling;
 
 /// <summary>A write-only stream over a <see cref="BlobSpool"/>, for producers that need a stream.</summary>
-public sealed class SpoolStream(BlobSpool spool) : Stream
+internal sealed class SpoolStream(BlobSpool spool) : Stream
 {
     /// <inheritdoc/>
     public override bool CanRead => false;

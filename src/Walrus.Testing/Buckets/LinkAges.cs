@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Walrus.Client.S3;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3;
 using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Requests;

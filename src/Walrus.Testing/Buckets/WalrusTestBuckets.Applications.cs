@@ -7,7 +7,7 @@ namespace Walrus.Testing;
 // The keys that an application under test gets in place of those of its deployment.
 public sealed partial class WalrusTestBuckets
 {
-    private readonly ConcurrentDictionary<string, S3Credentials> _applicationKeys = [];
+    private readonly ConcurrentDictionary<string, WalrusTestKey> _applicationKeys = [];
     private readonly ConcurrentDictionary<string, bool> _bucketsWithRootKey = [];
 
     /// <summary>
@@ -25,12 +25,12 @@ public sealed partial class WalrusTestBuckets
     /// <see cref="GrantRootKey"/> has named one of them. An application that references no bucket gets the root key.
     /// </summary>
     /// <param name="buckets">The names of buckets, which need not exist yet. Names that no bucket can have are ignored.</param>
-    public S3Credentials GetApplicationKey(params string[] buckets)
+    public WalrusTestKey GetApplicationKey(params string[] buckets)
     {
         ArgumentNullException.ThrowIfNull(buckets);
         string[] names = [.. buckets.Select(static name => name.ToLowerInvariant()).Where(Bucket.IsValidName).Distinct().Order()];
         if (names is [] || names.Any(_bucketsWithRootKey.ContainsKey))
-            return new S3Credentials(AccessKey, SecretKey);
+            return new WalrusTestKey(AccessKey, SecretKey);
 
         // An application's services are configured synchronously.
         return _applicationKeys.GetOrAdd(string.Join(',', names), _ => Task.Run(() => CreateKeyAsync(names)).GetAwaiter().GetResult());

@@ -4,11 +4,11 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
 using Walrus.Client.S3;
 using Walrus.Gateway;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.S3;
+using Walrus.Ledger.Founding;
 using Walrus.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
@@ -35,10 +35,10 @@ public sealed partial class WalrusTestBuckets
     internal WalrusTestBuckets(WalrusNetwork network, WalrusNetworkOptions options, string folder)
     {
         (_network, _memory) = (network, new(() => Task.Run(StartInMemoryAsync)));
-        _webhooks = new(options.S3.Webhooks);
+        _webhooks = new(options.S3Settings.Webhooks);
         Parts = new S3Parts(new S3Setup
         {
-            Settings = options.S3 with { Webhooks = _webhooks },
+            Settings = options.S3Settings with { Webhooks = _webhooks },
             Gateway = new GatewaySettings { EncodeMemory = options.EncodeMemory },
             Key = new MasterKey(network.Keys.Buckets()),
             Folder = Path.Combine(folder, "s3"),
@@ -169,9 +169,9 @@ public sealed partial class WalrusTestBuckets
     /// When the key expires, by the network's clock with <see cref="WalrusNetworkOptions.LikeProduction"/>, and else by the machine's.
     /// </param>
     /// <exception cref="ArgumentException">A property is invalid, or another key has the same id.</exception>
-    public async Task<S3Credentials> CreateKeyAsync(
+    public async Task<WalrusTestKey> CreateKeyAsync(
         IEnumerable<string>? buckets = null, bool readOnly = false, string? policy = null, string? name = null,
-        S3Credentials? credentials = null, DateTimeOffset? expires = null, CancellationToken cancellationToken = default)
+        WalrusTestKey? credentials = null, DateTimeOffset? expires = null, CancellationToken cancellationToken = default)
     {
         using HttpMessageHandler handler = CreateOwnHandler();
         S3Client root = new(handler, new Uri(Url), AccessKey, SecretKey, TimeProvider.System);
@@ -180,7 +180,7 @@ public sealed partial class WalrusTestBuckets
         try
         {
             S3KeyBody key = await root.CreateKeyAsync(order, cancellationToken);
-            return new S3Credentials(key.AccessKey, key.SecretKey!);
+            return new WalrusTestKey(key.AccessKey, key.SecretKey!);
         }
         catch (S3ClientException ex)
             when (ex.Code is "InvalidArgument" or "InvalidBucketName" or "MalformedPolicy" or "EntityAlreadyExists")

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Aspire;
 
 /// <summary>Reads aspire-manifest.json, which lists the resources that AppHost publishes.</summary>
 internal static class Manifest

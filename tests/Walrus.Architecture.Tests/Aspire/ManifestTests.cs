@@ -2,7 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Aspire;
 
 /// <summary>
 /// Checks that the server accepts the process settings in the committed manifest. AppHost's own tests check that the manifest matches the

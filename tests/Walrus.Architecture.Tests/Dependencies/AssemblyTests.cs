@@ -1,7 +1,7 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Dependencies;
 
 /// <summary>Checks the references of the compiled assemblies, regardless of what the project files declare.</summary>
 public sealed class AssemblyTests

@@ -1,6 +1,7 @@
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Walrus.Architecture.Tests.Sources;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Dependencies;
 
 /// <summary>Checks for dependency cycles in two groups of classes: those that reclaim space in S3, and those that heal a node.</summary>
 [Scenario]

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Dependencies;
 
 /// <summary>Checks that Directory.Build.props alone decides which .NET the product runs on.</summary>
 public sealed partial class FrameworkTests

@@ -1,7 +1,8 @@
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Walrus.Architecture.Tests.Sources;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Dependencies;
 
 /// <summary>
 /// Checks the dependencies between the folders of <c>Walrus.Hosting</c>. Types are matched by name, because public ones keep their

@@ -1,4 +1,4 @@
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Dependencies;
 
 /// <summary>Lists the projects that each project may reference directly. Their transitive references are also allowed.</summary>
 internal static class Layers

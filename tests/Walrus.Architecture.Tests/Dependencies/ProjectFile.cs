@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Dependencies;
 
 /// <summary>A parsed project file and its path relative to the repository root.</summary>
 internal sealed record ProjectFile(string Path, XElement Xml)

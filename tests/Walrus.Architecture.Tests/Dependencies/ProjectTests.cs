@@ -1,4 +1,4 @@
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Dependencies;
 
 public sealed class ProjectTests
 {

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Dependencies;
 
 /// <summary>Checks the dependencies between the folders of <c>Walrus.S3</c>, each of which is a layer.</summary>
 public sealed class S3LayerTests

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Dependencies;
 
 public sealed partial class SolutionTests
 {

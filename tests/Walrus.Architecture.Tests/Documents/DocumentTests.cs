@@ -1,4 +1,4 @@
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Documents;
 
 [Scenario]
 public sealed class DocumentTests

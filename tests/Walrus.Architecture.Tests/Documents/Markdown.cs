@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Documents;
 
 /// <summary>A minimal Markdown parser for the documentation tests.</summary>
 internal static partial class Markdown

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Documents;
 
 /// <summary>
 /// The pages of docs/spec, which comments cite by name and section: "control plane 4.4", "HTTP API 7.1, 7.2", "data plane 10 to 12".

@@ -1,6 +1,6 @@
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Sources;
 
 /// <summary>
 /// Checks that all background work runs as jobs. A job appears in the server's status, and its exceptions do not stop the process.

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Sources;
 
 /// <summary>Keeps what is known about a health problem in the catalog, where the compiler notices what is missing.</summary>
 [Scenario]

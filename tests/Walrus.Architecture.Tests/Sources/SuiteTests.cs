@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Sources;
 
 [Scenario]
 public sealed class SuiteTests

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Sources;
 
 /// <summary>Caches the syntax trees, so that each source file is parsed only once.</summary>
 internal static class SyntaxTrees

@@ -1,6 +1,6 @@
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
-namespace Walrus.Architecture.Tests;
+namespace Walrus.Architecture.Tests.Sources;
 
 /// <summary>A rule of the ledger that nothing sends is not a feature yet. This lists each such command, with the reason.</summary>
 [Scenario]

@@ -2,7 +2,6 @@ using Walrus.Benchmarks.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
@@ -11,6 +10,7 @@ using Walrus.Ledger.Execution;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Replication;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 

@@ -1,15 +1,15 @@
 using Walrus.Benchmarks.Ledger;
 using Walrus.Benchmarks.Network;
 using Walrus.Benchmarks.S3;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
+using Walrus.Runtime.Replication;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
 namespace Walrus.Benchmarks.Aged;
 

@@ -6,8 +6,9 @@ using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Challenges;
+using Walrus.Node.Challenges;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
 namespace Walrus.Benchmarks.Challenges;
 

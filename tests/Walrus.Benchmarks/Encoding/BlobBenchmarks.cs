@@ -4,6 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Benchmarks.Encoding;
 
@@ -43,16 +44,16 @@ public class BlobBenchmarks
     }
 
     [Benchmark]
-    public VerifiedBlobMetadata Id() => Encoder.ComputeMetadata(_source);
+    internal VerifiedBlobMetadata Id() => Encoder.ComputeMetadata(_source);
 
     [Benchmark]
-    public VerifiedBlobMetadata Encode() => Encoder.Encode(_source, _nowhere);
+    internal VerifiedBlobMetadata Encode() => Encoder.Encode(_source, _nowhere);
 
     [Benchmark]
     public void Decode() => new BlobDecoder(_metadata!).Decode(_slivers, _target, ConsistencyCheck.Skip);
 
     [Benchmark]
-    public SliverFault[] Verify_334_slivers() => SliverVerifier.Check(_slivers, _metadata!);
+    internal SliverFault[] Verify_334_slivers() => SliverVerifier.Check(_slivers, _metadata!);
 
     private sealed class Nowhere : ISliverSink
     {

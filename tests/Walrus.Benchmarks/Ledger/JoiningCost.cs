@@ -4,13 +4,15 @@ using System.Net.Sockets;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Joining;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 
 namespace Walrus.Benchmarks.Ledger;
 

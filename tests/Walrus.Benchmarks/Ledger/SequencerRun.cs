@@ -1,12 +1,15 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Stores;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 
 namespace Walrus.Benchmarks.Ledger;
 

@@ -4,6 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Benchmarks.Network;
 

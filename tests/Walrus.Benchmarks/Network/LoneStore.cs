@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
 namespace Walrus.Benchmarks.Network;
 

@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
-using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
 namespace Walrus.Benchmarks.Network;
 

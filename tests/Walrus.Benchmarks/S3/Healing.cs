@@ -1,11 +1,11 @@
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using Walrus.Benchmarks.Network;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Benchmarks.S3;

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Walrus.Benchmarks.Network;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
 namespace Walrus.Benchmarks.Storage;
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using Microsoft.Win32.SafeHandles;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
 namespace Walrus.Benchmarks.Storage;
 

@@ -1,5 +1,5 @@
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Founding;
 
 namespace Walrus.Client.Tests.Founding;
 

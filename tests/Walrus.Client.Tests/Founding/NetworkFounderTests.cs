@@ -1,4 +1,4 @@
-using Walrus.Client.Founding;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 
 namespace Walrus.Client.Tests.Founding;

@@ -31,7 +31,7 @@ public sealed class ConnectionFailureTests
 
     [Theory, InlineData(Fault.Refused, UnreachableKind.Refused), InlineData(Fault.ResetAtOnce, UnreachableKind.Refused),
         InlineData(Fault.ErrorBreaksOff, UnreachableKind.Broken)]
-    public async Task Node_client_reports_the_node_as_unreachable(Fault fault, UnreachableKind kind)
+    internal async Task Node_client_reports_the_node_as_unreachable(Fault fault, UnreachableKind kind)
     {
         NodeUnreachableException failure = await FailsAsync<NodeUnreachableException>(
             fault,

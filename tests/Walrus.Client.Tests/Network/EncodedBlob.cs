@@ -2,6 +2,7 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Client.Tests.Network;
 

@@ -14,7 +14,7 @@ using Walrus.Core.Signatures;
 using Walrus.Core.Slivers;
 using Walrus.Node;
 using Walrus.Node.Http;
-using Walrus.Node.Migration;
+using Walrus.Node.Shards;
 
 namespace Walrus.Client.Tests.Network;
 

@@ -6,7 +6,7 @@ using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 using Walrus.Core.Signatures;
 using Walrus.Node;
-using Walrus.Node.Migration;
+using Walrus.Node.Shards;
 
 namespace Walrus.Client.Tests.Network;
 

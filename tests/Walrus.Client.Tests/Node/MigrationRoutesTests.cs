@@ -6,7 +6,7 @@ using Walrus.Core.Messages;
 using Walrus.Core.Recovery;
 using Walrus.Core.Signatures;
 using Walrus.Node;
-using Walrus.Node.Migration;
+using Walrus.Node.Shards;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Client.Tests.Node;
@@ -102,7 +102,7 @@ public sealed class MigrationRoutesTests : ApiFixture
     [InlineData(StorageNodeReason.SliverCountExceedsLimit, 400)]
     [InlineData(StorageNodeReason.MessageVerificationFailed, 400)]
     [InlineData(StorageNodeReason.InvalidEpoch, 400)]
-    public async Task Each_error_reason_maps_to_its_HTTP_status(StorageNodeReason reason, int code)
+    internal async Task Each_error_reason_maps_to_its_HTTP_status(StorageNodeReason reason, int code)
     {
         Node.Failure = new StorageNodeRefusalException(reason, "why");
         StorageNodeRefusedException refused = await Assert.ThrowsAsync<StorageNodeRefusedException>(

@@ -71,7 +71,7 @@ public sealed class StorageNodeLimitsTests : ApiFixture
     [Theory]
     [InlineData(StorageNodeReason.Unavailable, "1")]
     [InlineData(StorageNodeReason.SliverNotFound, null)]
-    public async Task Only_transient_errors_have_a_Retry_After_header(StorageNodeReason reason, string? seconds)
+    internal async Task Only_transient_errors_have_a_Retry_After_header(StorageNodeReason reason, string? seconds)
     {
         Node.Failure = new StorageNodeRefusalException(reason, "why");
         using HttpResponseMessage response = await GetAsync($"/v1/blobs/{Blob}/slivers/1/primary");

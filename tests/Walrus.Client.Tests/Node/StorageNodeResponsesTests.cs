@@ -26,7 +26,7 @@ public sealed class StorageNodeResponsesTests : ApiFixture
     [InlineData(StoreOutcome.Stored, 201, "metadata successfully stored", "sliver stored successfully")]
     [InlineData(StoreOutcome.AlreadyStored, 200, "metadata already stored", "sliver already stored")]
     [InlineData(StoreOutcome.Buffered, 202, "metadata buffered pending registration", "sliver buffered pending registration")]
-    public async Task Put_response_reports_the_store_outcome(StoreOutcome outcome, int code, string metadata, string sliver)
+    internal async Task Put_response_reports_the_store_outcome(StoreOutcome outcome, int code, string metadata, string sliver)
     {
         Node.Outcome = outcome;
         using HttpResponseMessage first = await PutAsync($"/v1/blobs/{Blob}/metadata?pending=true", [5, 6]);
@@ -47,7 +47,7 @@ public sealed class StorageNodeResponsesTests : ApiFixture
     [InlineData(StoredStatus.Stored, "stored")]
     [InlineData(StoredStatus.Buffered, "buffered")]
     [InlineData(StoredStatus.Nonexistent, "nonexistent")]
-    public async Task Stored_status_is_serialized_in_lower_case(StoredStatus status, string name)
+    internal async Task Stored_status_is_serialized_in_lower_case(StoredStatus status, string name)
     {
         Node.Stored = status;
         foreach (string path in new[] { $"/v1/blobs/{Blob}/metadata/status", Sliver("/status") })
@@ -69,7 +69,7 @@ public sealed class StorageNodeResponsesTests : ApiFixture
         Assert.Equal($"confirm {Blob} {Object}", Node.Asked);
     }
 
-    public static TheoryData<BlobStatus, string> Statuses => new()
+    internal static TheoryData<BlobStatus, string> Statuses => new()
     {
         { new BlobStatus.Nonexistent(), "\"nonexistent\"" },
         {
@@ -85,7 +85,7 @@ public sealed class StorageNodeResponsesTests : ApiFixture
 
     [Theory]
     [MemberData(nameof(Statuses), DisableDiscoveryEnumeration = true)]
-    public async Task Each_kind_of_blob_status_has_its_specified_JSON(BlobStatus status, string data)
+    internal async Task Each_kind_of_blob_status_has_its_specified_JSON(BlobStatus status, string data)
     {
         Node.Status = status;
         using HttpResponseMessage response = await GetAsync($"/v1/blobs/{Blob}/status");

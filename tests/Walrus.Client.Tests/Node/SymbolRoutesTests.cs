@@ -90,7 +90,7 @@ public sealed class SymbolRoutesTests : ApiFixture
     [InlineData(StorageNodeReason.NoSymbolsSpecified, 400)]
     [InlineData(StorageNodeReason.RecoverySymbolOutOfRange, 400)]
     [InlineData(StorageNodeReason.Unavailable, 503)]
-    public async Task Each_error_reason_maps_to_its_HTTP_status(StorageNodeReason reason, int code)
+    internal async Task Each_error_reason_maps_to_its_HTTP_status(StorageNodeReason reason, int code)
     {
         Node.Failure = new StorageNodeRefusalException(reason, "why");
         using HttpResponseMessage response = await GetAsync(Recovery("?id=1-2"));

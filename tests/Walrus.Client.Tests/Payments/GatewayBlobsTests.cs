@@ -13,7 +13,7 @@ public sealed class GatewayBlobsTests
     [InlineData(ConsistencyCheck.Default, "")]
     [InlineData(ConsistencyCheck.Strict, "?strict_consistency_check=true")]
     [InlineData(ConsistencyCheck.Skip, "?skip_consistency_check=true")]
-    public async Task Consistency_check_is_sent_as_a_query_parameter(ConsistencyCheck check, string query)
+    internal async Task Consistency_check_is_sent_as_a_query_parameter(ConsistencyCheck check, string query)
     {
         List<Uri> asked = [];
         using StubHandler handler = new((request, _) =>

@@ -16,7 +16,7 @@ public sealed class BundledReadTests : ReadingNetwork
     [Theory]
     [InlineData(ConsistencyCheck.Default)]
     [InlineData(ConsistencyCheck.Strict)]
-    public async Task Read_sends_one_sliver_request_per_node(ConsistencyCheck check)
+    internal async Task Read_sends_one_sliver_request_per_node(ConsistencyCheck check)
     {
         EncodedBlob blob = Stored(Length);
         Assert.Equal(blob.Bytes, await ReadAsync(blob, check: check));
@@ -55,7 +55,7 @@ public sealed class BundledReadTests : ReadingNetwork
     [InlineData((int)NodeFault.Endless, NodeObservationKind.Wrong)]
     [InlineData((int)NodeFault.Truncate, NodeObservationKind.Unreachable)]
     [InlineData((int)NodeFault.ResetBundles, NodeObservationKind.Unreachable)]
-    public async Task Read_survives_a_bad_bundle_and_reports_its_node(int fault, NodeObservationKind kind)
+    internal async Task Read_survives_a_bad_bundle_and_reports_its_node(int fault, NodeObservationKind kind)
     {
         EncodedBlob blob = Stored(Length);
         Network.Break((NodeFault)fault, 4);

@@ -2,6 +2,7 @@ using CsCheck;
 using Walrus.Client.Buffers;
 using Walrus.Client.Committees;
 using Walrus.Client.Reading;
+using Walrus.Client.Reading.Compact;
 using Walrus.Client.Tests.Network;
 using Walrus.Core.Compact;
 using Walrus.Core.Encoding;

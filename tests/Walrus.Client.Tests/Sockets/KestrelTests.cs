@@ -15,7 +15,7 @@ using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Core.Slivers;
 using Walrus.Node.Http;
-using Walrus.Node.Migration;
+using Walrus.Node.Shards;
 using Walrus.Storage.Slivers;
 
 namespace Walrus.Client.Tests.Sockets;

@@ -41,7 +41,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     [InlineData(StoredStatus.Stored)]
     [InlineData(StoredStatus.Buffered)]
     [InlineData(StoredStatus.Nonexistent)]
-    public async Task Client_reads_the_stored_status_of_metadata_and_slivers(StoredStatus status)
+    internal async Task Client_reads_the_stored_status_of_metadata_and_slivers(StoredStatus status)
     {
         Node.Stored = status;
         Assert.Equal(status, await Client.GetMetadataStatusAsync(Blob, Test));
@@ -51,7 +51,7 @@ public sealed class StorageNodeClientTests : ApiFixture
     [Theory]
     [MemberData(
         nameof(StorageNodeResponsesTests.Statuses), MemberType = typeof(StorageNodeResponsesTests), DisableDiscoveryEnumeration = true)]
-    public async Task Client_reads_every_kind_of_blob_status(BlobStatus status, string json)
+    internal async Task Client_reads_every_kind_of_blob_status(BlobStatus status, string json)
     {
         Node.Status = status;
         Assert.NotEmpty(json);

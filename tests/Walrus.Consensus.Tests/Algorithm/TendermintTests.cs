@@ -1,4 +1,9 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+using Walrus.Consensus.Tests.Exploration;
+
+namespace Walrus.Consensus.Tests.Algorithm;
 
 public sealed class TendermintTests
 {

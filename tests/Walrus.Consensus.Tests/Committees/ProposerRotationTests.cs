@@ -1,4 +1,9 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Tests.Exploration;
+using Walrus.Consensus.Tests.Simulation;
+
+namespace Walrus.Consensus.Tests.Committees;
 
 public sealed class ProposerRotationTests
 {

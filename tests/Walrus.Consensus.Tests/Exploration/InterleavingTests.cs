@@ -1,4 +1,6 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Tests.Exploration;
 
 /// <summary>
 /// Explores one height and two rounds with four nodes, one of which is faulty. Section 10 of the consensus specification describes what the

@@ -1,4 +1,9 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Tests.Simulation;
+
+namespace Walrus.Consensus.Tests.Exploration;
 
 /// <summary>
 /// The state graph of one honest node. It is built by delivering messages and timeouts to the real <see cref="Tendermint"/> implementation.

@@ -1,4 +1,10 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+using Walrus.Consensus.Tests.Exploration;
+using Walrus.Consensus.Tests.Simulation;
+
+namespace Walrus.Consensus.Tests.Heights;
 
 public sealed class MessageIntakeTests
 {

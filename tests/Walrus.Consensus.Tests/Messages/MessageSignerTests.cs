@@ -1,4 +1,10 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+using Walrus.Consensus.Tests.Exploration;
+using Walrus.Consensus.Tests.Simulation;
+
+namespace Walrus.Consensus.Tests.Messages;
 
 /// <summary>
 /// Checks the exact bytes that are signed, which must not change between releases. The expected envelope hash was computed with Python's

@@ -1,4 +1,9 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Heights;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+
+namespace Walrus.Consensus.Tests.Simulation;
 
 /// <summary>An event that the simulation is meant to cover. Each event must occur in at least one run.</summary>
 internal enum Sighting

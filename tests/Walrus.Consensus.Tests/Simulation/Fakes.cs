@@ -1,6 +1,9 @@
 using System.Buffers.Binary;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
 
-namespace Walrus.Consensus.Tests;
+namespace Walrus.Consensus.Tests.Simulation;
 
 /// <summary>
 /// A fast fake signature scheme that supports aggregation, like BLS. A signature is a hash of the key and the message, and an aggregate

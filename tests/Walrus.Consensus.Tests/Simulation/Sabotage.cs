@@ -1,6 +1,9 @@
 using System.Runtime.CompilerServices;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Heights;
 
-namespace Walrus.Consensus.Tests;
+namespace Walrus.Consensus.Tests.Simulation;
 
 /// <summary>A consensus rule that a simulation deliberately violates, to verify that the checks detect it.</summary>
 public enum Weakening

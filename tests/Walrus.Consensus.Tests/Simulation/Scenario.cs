@@ -1,4 +1,8 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+
+namespace Walrus.Consensus.Tests.Simulation;
 
 /// <summary>Specifies how the faulty nodes behave after the simulation stops injecting other faults.</summary>
 internal enum TwinsEnding

@@ -1,4 +1,9 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Heights;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+
+namespace Walrus.Consensus.Tests.Simulation;
 
 /// <summary>Hosts one real <see cref="Validator"/> with a simulated disk, clock, ledger and timers.</summary>
 internal sealed class SimulatedNode(Simulator world, int key, bool isSecondCopy)

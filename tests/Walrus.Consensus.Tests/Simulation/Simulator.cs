@@ -1,4 +1,8 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
+
+namespace Walrus.Consensus.Tests.Simulation;
 
 /// <summary>Runs a scenario on one thread in virtual time: first with faults, then without. A seed always gives the same run.</summary>
 internal sealed class Simulator

@@ -1,6 +1,7 @@
 using System.Globalization;
+using Walrus.Consensus.Tests.Exploration;
 
-namespace Walrus.Consensus.Tests;
+namespace Walrus.Consensus.Tests.Simulation;
 
 public sealed class SimulatorTests(ITestOutputHelper output)
 {

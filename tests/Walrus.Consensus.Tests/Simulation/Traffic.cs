@@ -1,4 +1,6 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Tests.Simulation;
 
 /// <summary>Computes message sizes, assuming fixed-width fields, BLS signatures and signer bitmaps. Framing is not counted.</summary>
 internal static class Traffic

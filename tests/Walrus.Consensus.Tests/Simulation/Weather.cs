@@ -1,4 +1,6 @@
-namespace Walrus.Consensus.Tests;
+using Walrus.Consensus.Messages;
+
+namespace Walrus.Consensus.Tests.Simulation;
 
 internal enum Partition
 {

@@ -7,6 +7,7 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Compact;
 

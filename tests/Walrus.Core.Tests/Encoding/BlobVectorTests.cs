@@ -5,6 +5,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
+using Walrus.Support.Blobs;
 using Walrus.Support.Vectors;
 
 namespace Walrus.Core.Tests.Encoding;

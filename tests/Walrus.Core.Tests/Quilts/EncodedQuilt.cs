@@ -4,6 +4,7 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Quilts;
 using Walrus.Core.Slivers;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Quilts;
 

@@ -1,6 +1,7 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Slivers;
+using Walrus.Support.Blobs;
 
 namespace Walrus.Core.Tests.Slivers;
 

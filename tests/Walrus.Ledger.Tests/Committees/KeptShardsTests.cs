@@ -1,9 +1,9 @@
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Invariants;
 using Walrus.Ledger.Networks;

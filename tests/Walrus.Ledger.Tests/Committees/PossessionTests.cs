@@ -1,11 +1,11 @@
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Ledger.Tests;
+namespace Walrus.Ledger.Tests.Committees;
 
 public sealed class PossessionTests
 {

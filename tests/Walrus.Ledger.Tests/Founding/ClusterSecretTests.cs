@@ -1,6 +1,6 @@
-using Walrus.Client.Founding;
+using Walrus.Ledger.Founding;
 
-namespace Walrus.Ledger.Tests;
+namespace Walrus.Ledger.Tests.Founding;
 
 public sealed class ClusterSecretTests
 {

@@ -24,7 +24,7 @@ public sealed class ReadChannelTests
     private Ed25519Account Gateway => _ledger.Treasury;
 
     /// <summary>Creates a ledger whose nodes have voted for a nonzero read price.</summary>
-    public static TestLedger Paid()
+    internal static TestLedger Paid()
     {
         Genesis genesis = Make.Genesis();
         return new TestLedger(

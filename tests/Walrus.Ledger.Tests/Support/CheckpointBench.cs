@@ -8,7 +8,7 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Ledger.Tests.Support;
 
 /// <summary>A ledger whose committees sign checkpoints on request.</summary>
-public sealed class CheckpointBench
+internal sealed class CheckpointBench
 {
     public TestLedger Ledger { get; } = new();
 

@@ -9,7 +9,7 @@ using Walrus.Support.Ledgers;
 namespace Walrus.Ledger.Tests.Support;
 
 /// <summary>A ledger whose stakes give each node the shard count from a test vector. One additional node holds no shards.</summary>
-public sealed class WeightedLedger
+internal sealed class WeightedLedger
 {
     private const ulong StakePerShard = 1_000_000_000_000_000;
 

@@ -5,7 +5,7 @@ using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests;
+namespace Walrus.Network.Support.Gateway;
 
 /// <summary>Helpers that send requests and check responses, shared by the tests of several gateway routes.</summary>
 internal static class GatewayCalls

@@ -1,6 +1,6 @@
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests;
+namespace Walrus.Network.Support.Gateway;
 
 /// <summary>A small network whose gateway the tests share.</summary>
 public sealed class GatewayFixture : IAsyncLifetime

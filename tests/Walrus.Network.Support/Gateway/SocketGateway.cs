@@ -6,16 +6,17 @@ using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Parameters;
+using Walrus.Gateway;
 using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Documents;
 using Walrus.Gateway.Evm;
 using Walrus.Gateway.Resuming;
-using Walrus.Gateway.Tests.Documents;
-using Walrus.Gateway.Tests.Publishing;
 using Walrus.Hosting.Gateway;
+using Walrus.Network.Support.Gateway.Documents;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests;
+namespace Walrus.Network.Support.Gateway;
 
 /// <summary>A gateway for an in-memory network that runs the product's real web server on a free loopback port.</summary>
 internal sealed class SocketGateway : IAsyncDisposable
@@ -73,7 +74,7 @@ internal sealed class SocketGateway : IAsyncDisposable
     {
         IServiceProvider services = network.Services(0);
         WatchedConnector way = new(services.GetRequiredService<IStorageNodeConnector>(), request => Task.FromResult(look(request)));
-        StorageNodeClients nodes = new(way, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System);
+        StorageNodeClients nodes = new(way, new RedStuffParameters(network.LedgerGenesis.Shards), TimeProvider.System);
         return new BlobReader(
             nodes, new MemoryBudget(memory, TimeProvider.System), services.GetRequiredService<BoundedWork>(), TimeProvider.System);
     }

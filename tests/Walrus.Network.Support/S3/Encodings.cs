@@ -1,10 +1,11 @@
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
+using Walrus.S3;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests;
+namespace Walrus.Network.Support.S3;
 
 /// <summary>Helpers for tests of encodings and space.</summary>
 internal static class Encodings

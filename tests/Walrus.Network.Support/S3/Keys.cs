@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Walrus.Client.S3;
+using Walrus.S3;
 
-namespace Walrus.S3.Tests;
+namespace Walrus.Network.Support.S3;
 
 /// <summary>Creates access keys by sending a JSON body, because some properties of a key can be set only that way.</summary>
 internal static class Keys

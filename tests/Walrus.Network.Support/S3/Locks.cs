@@ -2,7 +2,7 @@ using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests;
+namespace Walrus.Network.Support.S3;
 
 /// <summary>Shared helpers for the compliance-mode tests.</summary>
 internal static class Locks

@@ -1,7 +1,7 @@
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests;
+namespace Walrus.Network.Support.S3;
 
 public enum Database { Sqlite, Postgres }
 
@@ -34,7 +34,7 @@ public sealed class Networks : IAsyncDisposable
             S3Connection = database == Database.Postgres ? await Postgres.CreateDatabaseAsync(NewName()) : null,
         });
 
-    public async Task<TestBucket> CreateBucketAsync(Database database = Database.Sqlite, bool isPublic = false) =>
+    internal async Task<TestBucket> CreateBucketAsync(Database database = Database.Sqlite, bool isPublic = false) =>
         await TestBucket.CreateAsync(await _shared[database].Value, NewName(), isPublic);
 
     public string NewName() => $"test{Interlocked.Increment(ref _names)}";

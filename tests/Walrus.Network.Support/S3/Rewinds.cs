@@ -1,6 +1,6 @@
 using Walrus.Client.S3;
 
-namespace Walrus.S3.Tests;
+namespace Walrus.Network.Support.S3;
 
 /// <summary>Takes the steps of <c>walrus s3 rewind</c>.</summary>
 internal static class Rewinds

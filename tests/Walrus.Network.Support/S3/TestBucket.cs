@@ -6,17 +6,18 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
-using Walrus.Grains.Health;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Operations.Health;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Protocol.Requests;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests;
+namespace Walrus.Network.Support.S3;
 
 /// <summary>A client for one bucket that uses one access key. Without a key, requests are not signed.</summary>
-public sealed record TestBucket(WalrusNetwork Network, string Name, S3Credentials? Key)
+internal sealed record TestBucket(WalrusNetwork Network, string Name, S3Credentials? Key)
 {
     public static async Task<TestBucket> CreateAsync(WalrusNetwork network, string name = "bucket", bool isPublic = false)
     {

@@ -10,10 +10,11 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Serving;
+using Walrus.Hosting.Silos;
 using Walrus.Hosting.Start;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Network.Support.Server;
 
 /// <summary>
 /// Runs the server inside the test process, with real options, files and sockets. It starts quickly, because its code is compiled once for

@@ -1,6 +1,7 @@
-using Walrus.Cli.Tests.Support;
+using Walrus.Cli;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests;
+namespace Walrus.Network.Tests.Cli;
 
 public sealed class CommandLineTests
 {

@@ -1,7 +1,7 @@
 using Walrus.Evm.Abi;
-using Walrus.Keeper;
+using Walrus.Gateway.Keeper;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Network.Tests.Evm;
 
 public sealed class PriceListTests
 {

@@ -1,4 +1,6 @@
-namespace Walrus.Gateway.Tests;
+using Walrus.Network.Support.Gateway;
+
+namespace Walrus.Network.Tests.Gateway;
 
 [CollectionDefinition(Name)]
 public sealed class GatewayCollection : ICollectionFixture<GatewayFixture>

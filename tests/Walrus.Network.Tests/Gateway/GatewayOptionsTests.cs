@@ -1,11 +1,13 @@
 using System.Net;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
-using Walrus.Gateway.Tests.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests;
+namespace Walrus.Network.Tests.Gateway;
 
 /// <summary>Tests the options that an operator can change.</summary>
 [Collection(GatewayCollection.Name)]

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
+using Walrus.Network.Support.Gateway;
 
-namespace Walrus.Gateway.Tests;
+namespace Walrus.Network.Tests.Gateway;
 
 /// <summary>Tests JSON whose names or strings have half of a surrogate pair, or bytes that are not UTF-8.</summary>
 [Collection(GatewayCollection.Name)]

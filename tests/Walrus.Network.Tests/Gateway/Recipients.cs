@@ -1,4 +1,4 @@
-namespace Walrus.Gateway.Tests;
+namespace Walrus.Network.Tests.Gateway;
 
 /// <summary>Addresses to which tests send objects. They are constants, so that attributes can use them.</summary>
 internal static class Recipients

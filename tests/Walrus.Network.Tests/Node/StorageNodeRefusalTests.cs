@@ -6,11 +6,12 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Recovery;
 using Walrus.Core.Signatures;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 using Walrus.Node.Http;
 using Walrus.Node.Pending;
-using Walrus.Node.Tests.Support;
 
-namespace Walrus.Node.Tests;
+namespace Walrus.Network.Tests.Node;
 
 /// <summary>Tests the status, domain and message of every error reason in the protocol (HTTP API 2.1, 7).</summary>
 [Collection(NodeCollection.Name)]
@@ -20,7 +21,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
     private const string Failed = "FAILED_PRECONDITION";
     private static readonly BlobId First = new(new byte[32]);
 
-    public static TheoryData<StorageNodeReason> Reasons => [.. Enum.GetValues<StorageNodeReason>()];
+    internal static TheoryData<StorageNodeReason> Reasons => [.. Enum.GetValues<StorageNodeReason>()];
 
     private BlobId Old => fixture.Old.Id;
 
@@ -30,7 +31,7 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
 
     [Theory, Scenario]
     [MemberData(nameof(Reasons))]
-    public Task Every_error_reason_produces_the_documented_response(StorageNodeReason reason) => reason switch
+    internal Task Every_error_reason_produces_the_documented_response(StorageNodeReason reason) => reason switch
     {
         StorageNodeReason.NotRegistered => NotRegisteredAsync(),
         StorageNodeReason.MetadataNotFound => MetadataNotFoundAsync(),

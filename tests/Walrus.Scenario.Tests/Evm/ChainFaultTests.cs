@@ -3,10 +3,11 @@ using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Evm.Sending;
-using Walrus.Server.Tests;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 [Suite(Suite.Contracts)]
 [Needs(Tool.Anvil)]
@@ -122,7 +123,7 @@ public sealed class ChainFaultTests
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
         await rig.Server!.StopAsync();
-        new Client.Founding.KeyRing(rig.PathOf("data/keys"), null).Account("poor").Dispose();
+        new Walrus.Ledger.Founding.KeyRing(rig.PathOf("data/keys"), null).Account("poor").Dispose();
         await using HostedServer poor = await HostedServer.StartAsync(rig.Arguments("--account", "poor"), environment: null);
         await rig.UntilProblemAsync("keeper_wal_low");
         Assert.Equal(503, (int)(await rig.Http.GetAsync("/v1/evm/quote?sizes=1")).StatusCode);

@@ -3,10 +3,10 @@ using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Contracts;
-using Walrus.Server.Tests;
+using Walrus.Scenario.Tests.Server;
 using Walrus.Support.Servers;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 public sealed class CommandTests
 {

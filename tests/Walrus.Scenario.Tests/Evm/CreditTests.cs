@@ -4,13 +4,13 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
-using Walrus.Keeper.Indexing;
-using Walrus.Keeper.Watching;
-using Walrus.Keeper.Work;
+using Walrus.Gateway.Keeper.Indexing;
+using Walrus.Gateway.Keeper.Watching;
+using Walrus.Gateway.Keeper.Work;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>Tests how the keeper renews blobs on credit while a claim would not cover its gas.</summary>
 public sealed class CreditTests

@@ -8,12 +8,13 @@ using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Gateway;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
-using Walrus.Server.Tests;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Server;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 [Suite(Suite.Contracts)]
 [Needs(Tool.Anvil)]
@@ -87,7 +88,7 @@ public sealed class EndowmentTests
         Endowment fair = await EndowAsync(rig, [1], static terms => terms);
         await Until("the first is known", async () => await rig.FindEndowmentAsync(1) is not null);
         // This rate covers the storage at one coin per WAL, but not the gas.
-        BigInteger rate = rig.Get<Keeper.KeeperDriver>().Report.Endowments[0].CostPerEpoch * 1_000_000_000;
+        BigInteger rate = rig.Get<Walrus.Gateway.Keeper.KeeperDriver>().Report.Endowments[0].CostPerEpoch * 1_000_000_000;
         Endowment thin = await EndowAsync(rig, [2], terms => terms with { RatePerDay = rate, Balance = 1_000_000 * rate });
         await Until("the second is known", async () => await rig.FindEndowmentAsync(2) is not null);
 
@@ -108,7 +109,7 @@ public sealed class EndowmentTests
         await rig.RunAsync("order", $"--collection={id}", "--for", "5d");
         rig.Proxy.Before = static (method, _) => Task.FromResult(method == "eth_getLogs" ? "later" : null);
         var contents = new RootContents([BlobId.Parse(id)], IsCollection: true);
-        Order order = rig.Get<Keeper.Indexing.EscrowIndex>().Orders.Single().Terms;
+        Order order = rig.Get<Walrus.Gateway.Keeper.Indexing.EscrowIndex>().Orders.Single().Terms;
         Endowment terms =
             new(KeeperRig.User, KeeperRig.Keeper, default, order.Root, order.Size, order.Amount, Endowment.Day, 0, 99 * order.Amount);
         await rig.SendAsync(rig.Escrow.Endow(terms, contents.ToBytes()));
@@ -149,7 +150,7 @@ public sealed class EndowmentTests
 
         await rig.SendAsync(rig.Escrow.RaiseRate(1, order.Amount, default, 0));
         await rig.AdvanceNetworkAsync("""{"seconds":1}""");
-        Assert.Equal(order.Amount, rig.Get<Keeper.Indexing.EscrowIndex>().Endowments.Single().Terms!.RatePerDay);
+        Assert.Equal(order.Amount, rig.Get<Walrus.Gateway.Keeper.Indexing.EscrowIndex>().Endowments.Single().Terms!.RatePerDay);
         Assert.Equal(end, rig.FindEnd(blob));
     }
 

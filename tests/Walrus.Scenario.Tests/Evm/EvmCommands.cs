@@ -3,7 +3,7 @@ using System.Numerics;
 using System.Text.Json;
 using Walrus.Evm.Chains;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>Shared helpers for the tests of <c>walrus evm</c>.</summary>
 internal static class EvmCommands

@@ -9,7 +9,7 @@ using Walrus.Evm.Sending;
 using Walrus.Ledger.Evm;
 using Walrus.Support.Servers;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>
 /// Runs a keeper and a user against a provider whose faults and gas price change each day. The trusting period is two days.

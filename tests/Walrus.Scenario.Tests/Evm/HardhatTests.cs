@@ -3,7 +3,7 @@ using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Support.Servers;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 [Suite(Suite.Contracts)]
 [Needs(Tool.Hardhat)]

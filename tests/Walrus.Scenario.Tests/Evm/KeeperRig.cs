@@ -11,13 +11,15 @@ using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Evm.Sending;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Evm;
-using Walrus.Server.Tests;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Server;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>A chain with the contracts, a network with a keeper, and a user who has an account only on the chain.</summary>
 internal sealed class KeeperRig : IAsyncDisposable

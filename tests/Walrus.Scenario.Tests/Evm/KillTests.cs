@@ -4,9 +4,10 @@ using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
-using Walrus.Server.Tests;
+using Walrus.Scenario.Tests.Server.Crashes;
+using Walrus.Scenario.Tests.Server.OldData;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>Runs one order and its endowment through a keeper process that is killed at each step in turn.</summary>
 [Suite(Suite.Contracts)]
@@ -73,12 +74,12 @@ public sealed class KillTests
     /// </summary>
     private static async Task<ServerProcessHandle> StartAsync(KeeperRig rig, string? point = null, Action<ServerProcessHandle>? arm = null)
     {
-        rig.Link.State = Support.Servers.LinkState.Resetting;
+        rig.Link.State = Walrus.Support.Servers.LinkState.Resetting;
         ServerProcessHandle server = await ServerProcessHandle.StartAsync(
             rig.Arguments("--evm-patience", "200ms"), point is null ? null : new ServerKillPoint(point, 1).ToEnvironment(),
             assembly: point is null ? "Walrus.Server.dll" : "Walrus.Scenario.Tests.dll");
         arm?.Invoke(server);
-        rig.Link.State = Support.Servers.LinkState.Open;
+        rig.Link.State = Walrus.Support.Servers.LinkState.Open;
         return server;
     }
 

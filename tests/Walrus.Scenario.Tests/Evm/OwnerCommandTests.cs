@@ -1,10 +1,10 @@
 using System.Numerics;
 using System.Text.Json;
 using Walrus.Evm.Abi;
-using Walrus.Server.Tests;
-using static Walrus.Evm.Tests.EvmCommands;
+using Walrus.Scenario.Tests.Server;
+using static Walrus.Scenario.Tests.Evm.EvmCommands;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 [Needs(Tool.Anvil)]
 public sealed class OwnerCommandTests

@@ -5,9 +5,10 @@ using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
-using Walrus.Server.Tests;
+using Walrus.Scenario.Tests.Server;
+using Walrus.Scenario.Tests.Server.OldData;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>Tests the checks that a command makes before it pays, and the failures that it tolerates afterwards.</summary>
 public sealed class PaymentTests

@@ -6,7 +6,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>Ways in which providers differ from a local chain.</summary>
 public enum Fault

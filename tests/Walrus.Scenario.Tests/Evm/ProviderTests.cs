@@ -5,11 +5,11 @@ using Walrus.Client.Health;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
-using Walrus.Grains.Health;
-using Walrus.Keeper.Indexing;
-using Walrus.Keeper.Work;
+using Walrus.Gateway.Keeper.Indexing;
+using Walrus.Gateway.Keeper.Work;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>Tests the keeper with providers and chains that behave differently from anvil.</summary>
 [Suite(Suite.Contracts)]
@@ -72,11 +72,11 @@ public sealed class ProviderTests
     public async Task A_cursor_without_a_timestamp_is_kept_when_the_final_block_lags()
     {
         await using KeeperRig rig = await KeeperRig.StartAsync();
-        IndexFolder folder = new(rig.Get<Keeper.KeeperDependencies>() with { Folder = rig.PathOf("old") });
+        IndexFolder folder = new(rig.Get<Walrus.Gateway.Keeper.KeeperDependencies>() with { Folder = rig.PathOf("old") });
         ChainBlock final = await rig.Chain.GetBlockAsync(Chain.Latest, default);
         folder.SaveCursor(final with { Number = final.Number + 1, Time = 0 });
         EscrowIndex index = new(
-            rig.Chain, rig.Get<Keeper.KeeperSettings>(), folder, rig.Get<StagedBlobs>(),
+            rig.Chain, rig.Get<Walrus.Gateway.Keeper.KeeperSettings>(), folder, rig.Get<StagedBlobs>(),
             rig.Get<EndowmentReader>(), rig.Get<ChainMonitor>());
 
         await Assert.ThrowsAsync<ChainException>(() => index.UpdateAsync(final, default));

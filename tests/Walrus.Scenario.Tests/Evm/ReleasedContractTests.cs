@@ -8,9 +8,9 @@ using Walrus.Evm.Contracts;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Evm;
 using Walrus.Ledger.Networks;
-using static Walrus.Evm.Tests.EvmCommands;
+using static Walrus.Scenario.Tests.Evm.EvmCommands;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>Deployed contracts cannot be changed, so every later release must keep working with them.</summary>
 public sealed class ReleasedContractTests

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>A proxy between a keeper and its chain, which lets a test observe and reject requests.</summary>
 internal sealed class RpcProxy : IAsyncDisposable

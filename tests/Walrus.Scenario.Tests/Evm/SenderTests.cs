@@ -6,7 +6,7 @@ using Walrus.Evm.Contracts;
 using Walrus.Evm.Sending;
 using Walrus.Support.Servers;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>Tests a user's payments through a faulty provider.</summary>
 [Needs(Tool.Anvil)]

@@ -9,16 +9,16 @@ using Walrus.Dashboard;
 using Walrus.Dashboard.Contents;
 using Walrus.Evm.Sending;
 using Walrus.Gateway;
-using Walrus.Gateway.Tests.Evm;
-using Walrus.Keeper;
-using Walrus.Keeper.Work;
+using Walrus.Gateway.Keeper;
+using Walrus.Gateway.Keeper.Work;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Renewing;
 using Walrus.S3;
+using Walrus.Scenario.Tests.Gateway.Evm;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 /// <summary>The keeper uses the same blob services and renewals as the other roles. These tests need no chain.</summary>
 public sealed class SharedServiceTests

@@ -1,7 +1,7 @@
 using System.Net;
 using Walrus.Evm.Contracts;
 
-namespace Walrus.Evm.Tests;
+namespace Walrus.Scenario.Tests.Evm;
 
 [Needs(Tool.Anvil)]
 public sealed class StrangerTests

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Committees;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests;
+namespace Walrus.Scenario.Tests.Gateway;
 
 /// <summary>Creates a certificate that four of ten nodes have signed, which guarantees at least one honest signer.</summary>
 internal static class TestCertificate

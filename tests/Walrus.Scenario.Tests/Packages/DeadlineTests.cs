@@ -1,8 +1,8 @@
 using Walrus.Gateway.Development;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.S3;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages;
 
 public sealed class DeadlineTests
 {

@@ -4,7 +4,7 @@ using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages;
 
 public sealed class StakingTests
 {

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Events;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages;
 
 [Collection("One at a time")]
 public sealed class WalrusNetworkTests(ITestOutputHelper output)

@@ -1,7 +1,8 @@
 using Microsoft.Data.Sqlite;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests the state that actors store in <c>grains.db</c>.</summary>
 public sealed class ActorStateTests

@@ -1,6 +1,7 @@
 using System.Net;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests the admin API of a server that is not in development mode.</summary>
 public sealed class AdminTests : IDisposable

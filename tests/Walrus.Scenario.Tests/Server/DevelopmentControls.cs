@@ -1,12 +1,12 @@
 using System.Globalization;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Helpers that move the clock and change the prices of a development network.</summary>
 internal static class DevelopmentControls

@@ -1,7 +1,7 @@
 using Walrus.Cli;
 using Walrus.Cli.Output;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Runs the <c>walrus</c> command inside the test process. A separate process would spend a second on JIT compilation.</summary>
 internal static class HostedCommand

@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Runs every example of the HTTP guide by pasting it into one terminal, as a reader would.</summary>
 [Needs(Tool.Shell, Tool.Node, Tool.Python)]

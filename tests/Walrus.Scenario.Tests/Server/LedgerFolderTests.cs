@@ -1,10 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests how the server handles the ledger's files at startup.</summary>
 public sealed class LedgerFolderTests

@@ -1,15 +1,15 @@
 using System.Diagnostics;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Support.Ledgers;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 [Suite(Suite.Scale)]
 public sealed class MassExpiryCampaign

@@ -1,4 +1,6 @@
-namespace Walrus.Server.Tests;
+using Walrus.Network.Support.Server;
+
+namespace Walrus.Scenario.Tests.Server;
 
 public sealed class OptionTests
 {
@@ -47,7 +49,7 @@ public sealed class OptionTests
     {
         (int exitCode, string output) = await ServerProcessHandle.RunToEndAsync("--help");
         Assert.Equal(0, exitCode);
-        foreach (Hosting.Options.ServerOption option in Hosting.Options.ServerOption.All)
+        foreach (Walrus.Hosting.Options.ServerOption option in Walrus.Hosting.Options.ServerOption.All)
             Assert.Contains($"--{option.Name} ", output, StringComparison.Ordinal);
         Assert.Contains("31415", output, StringComparison.Ordinal);
     }

@@ -1,8 +1,9 @@
 using Npgsql;
-using Walrus.Hosting;
+using Walrus.Hosting.Silos;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>
 /// Tests which PostgreSQL schema holds Orleans' tables. Since PostgreSQL 15, only the database owner may write to <c>public</c>.

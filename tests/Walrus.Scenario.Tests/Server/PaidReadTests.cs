@@ -1,10 +1,12 @@
 using System.Text.Json;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Founding;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests paid reads when the gateway is killed before it settles them.</summary>
 public sealed class PaidReadTests

@@ -1,12 +1,14 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests that a production server with the treasury's key refills its own S3 account.</summary>
 public sealed class RefillTests : IDisposable

@@ -1,16 +1,18 @@
 using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Serving;
 using Walrus.Ledger.Networks;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
-using Walrus.Server.Tests.Serving;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
+using Walrus.Scenario.Tests.Server.Recovery;
+using Walrus.Scenario.Tests.Server.Serving;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>
 /// Runs the same checks against every form of a production server, with its default options. Tests listen only on loopback, so strangers

@@ -1,8 +1,10 @@
 using System.Net;
 using Walrus.Hosting.Files;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.OldData;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests that a data folder remembers whether it is for production.</summary>
 public sealed class ServerModeTests : IDisposable

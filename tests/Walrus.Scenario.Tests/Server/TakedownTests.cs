@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Net;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests the manual's takedown procedure on a server behind a proxy.</summary>
 [Needs(Tool.Shell)]

@@ -1,12 +1,13 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using Walrus.Client.Founding;
 using Walrus.Client.S3;
 using Walrus.Core.Bcs;
+using Walrus.Ledger.Founding;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests a server whose certificate comes from a private authority, and covers a host name but not the IP address.</summary>
 [LinuxOnly]

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text;
-using Walrus.Server.Tests.Backups;
+using Walrus.Scenario.Tests.Server.Backups;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests forwarded headers. The test acts as the proxy by connecting from 127.0.0.1 and sending those headers.</summary>
 public sealed class TrustedProxyTests : IAsyncDisposable

@@ -3,9 +3,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 /// <summary>Tests uploads over sockets: concurrent uploads, slow clients and oversized bodies.</summary>
 public sealed class UploadTests(UploadTests.SmallGateway gateway) : IClassFixture<UploadTests.SmallGateway>

@@ -8,9 +8,11 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Proofs;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server;
 
 public sealed class VerificationTests
 {

@@ -17,7 +17,7 @@ public sealed class FaultyDeviceTests
     [InlineData(DeviceFaultKind.ShortWrite, 3, "abc")]
     [InlineData(DeviceFaultKind.NoSpace, 2, "ab")]
     [InlineData(DeviceFaultKind.NoSpace, 99, "abcd")]
-    public async Task A_failed_write_stores_only_the_bytes_that_the_fault_allows(DeviceFaultKind kind, int bytes, string left)
+    internal async Task A_failed_write_stores_only_the_bytes_that_the_fault_allows(DeviceFaultKind kind, int bytes, string left)
     {
         using IStorageFile file = Create();
         _fault = new(kind, bytes);

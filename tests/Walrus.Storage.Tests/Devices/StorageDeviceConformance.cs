@@ -9,7 +9,7 @@ public abstract class StorageDeviceConformance
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    protected abstract IStorageDevice Device { get; }
+    private protected abstract IStorageDevice Device { get; }
 
     [Fact]
     public async Task Data_is_read_back_from_the_position_where_it_was_written()
@@ -167,7 +167,7 @@ public abstract class StorageDeviceConformance
         Device.Lock("lock").Dispose();
     }
 
-    protected static async Task<byte[]> ReadAsync(IStorageFile file, long offset, int length)
+    private protected static async Task<byte[]> ReadAsync(IStorageFile file, long offset, int length)
     {
         byte[] buffer = new byte[length];
         return buffer[..await file.ReadAsync(offset, buffer, Cancel)];
@@ -176,7 +176,7 @@ public abstract class StorageDeviceConformance
 
 public sealed class MemoryDeviceTests : StorageDeviceConformance
 {
-    protected override IStorageDevice Device { get; } = new MemoryDevice();
+    private protected override IStorageDevice Device { get; } = new MemoryDevice();
 
     [Fact]
     public async Task A_device_copy_shares_neither_later_writes_nor_locks()
@@ -198,7 +198,7 @@ public sealed class LocalDeviceTests : StorageDeviceConformance, IDisposable
 
     public LocalDeviceTests() => Device = new LocalDevice(Path.Combine(_folder.Path, "new"));
 
-    protected override IStorageDevice Device { get; }
+    private protected override IStorageDevice Device { get; }
 
     public void Dispose() => _folder.Dispose();
 }
@@ -206,5 +206,5 @@ public sealed class LocalDeviceTests : StorageDeviceConformance, IDisposable
 /// <summary>Checks that a faulty device without injected faults behaves like the device that it wraps.</summary>
 public sealed class FaultyDeviceWithoutFaultsTests : StorageDeviceConformance
 {
-    protected override IStorageDevice Device { get; } = new FaultyDevice(new MemoryDevice(), _ => default);
+    private protected override IStorageDevice Device { get; } = new FaultyDevice(new MemoryDevice(), _ => default);
 }

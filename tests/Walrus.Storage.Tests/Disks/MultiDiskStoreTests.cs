@@ -4,6 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Slivers.Log;
 using Walrus.Storage.Tests.Slivers;
 using Walrus.Support.Stores;
@@ -12,7 +13,7 @@ namespace Walrus.Storage.Tests.Disks;
 
 public sealed class MultiDiskStoreConformanceTests : SliverStoreConformance
 {
-    protected override async ValueTask<ISliverStore> CreateAsync() =>
+    private protected override async ValueTask<ISliverStore> CreateAsync() =>
         new MultiDiskStore([await new TestDisk().OpenAsync(), await new TestDisk().OpenAsync(), await new TestDisk().OpenAsync()]);
 }
 
@@ -118,7 +119,7 @@ public sealed class MultiDiskStoreTests
     [Theory]
     [InlineData(DeviceFaultKind.None, 0)]
     [InlineData(DeviceFaultKind.ReadOnly, Blobs)]
-    public async Task Blobs_stay_readable_while_their_disk_is_drained(DeviceFaultKind fault, int left)
+    internal async Task Blobs_stay_readable_while_their_disk_is_drained(DeviceFaultKind fault, int left)
     {
         await FillAloneAsync(_a);
         _a.Refuse(DeviceOperationKind.Lock, fault);

@@ -1,6 +1,7 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
-using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Disks;
 

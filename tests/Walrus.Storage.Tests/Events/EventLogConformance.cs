@@ -8,7 +8,7 @@ public abstract class EventLogConformance
 {
     protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    protected abstract ILedgerEventLog Create();
+    private protected abstract ILedgerEventLog Create();
 
     [Fact]
     public async Task Events_are_read_from_any_position()
@@ -110,12 +110,12 @@ public abstract class EventLogConformance
     }
 
     /// <summary>Creates block b, which has height 2b and three events in two runs, starting at position 3b.</summary>
-    protected static EventRun[] Block(ulong block) => [Run(3 * block, 1, 2 * block), Run(3 * block + 1, 2, 2 * block)];
+    private protected static EventRun[] Block(ulong block) => [Run(3 * block, 1, 2 * block), Run(3 * block + 1, 2, 2 * block)];
 
-    protected static EventRun Run(ulong first, uint count, ulong height) =>
+    private protected static EventRun Run(ulong first, uint count, ulong height) =>
         new(first, count, height, Encoding.ASCII.GetBytes($"{first}+{count}@{height}"));
 
-    protected static async Task<List<EventRun>> ReadAsync(IAsyncEnumerable<EventRun> runs)
+    private protected static async Task<List<EventRun>> ReadAsync(IAsyncEnumerable<EventRun> runs)
     {
         List<EventRun> read = [];
         await foreach (EventRun run in runs)
@@ -124,7 +124,7 @@ public abstract class EventLogConformance
     }
 
     /// <summary>Asserts that the runs are unmodified and contiguous, and that they end at the given position.</summary>
-    protected static void RequireContent(List<EventRun> runs, ulong end)
+    private protected static void RequireContent(List<EventRun> runs, ulong end)
     {
         ulong next = runs.Count > 0 ? runs[0].First : end;
         foreach (EventRun run in runs)
@@ -137,7 +137,7 @@ public abstract class EventLogConformance
         Assert.Equal(end, next);
     }
 
-    protected async Task<ILedgerEventLog> FilledAsync(ulong blocks)
+    private protected async Task<ILedgerEventLog> FilledAsync(ulong blocks)
     {
         ILedgerEventLog log = Create();
         await log.GoOnFromAsync(new EventLogStart(0, 0), Cancel);

@@ -4,6 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Events;
 using Walrus.Storage.Tests.Devices;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Events;
 

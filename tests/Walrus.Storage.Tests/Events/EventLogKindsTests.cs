@@ -5,7 +5,7 @@ namespace Walrus.Storage.Tests.Events;
 
 public sealed class MemoryEventLogTests : EventLogConformance
 {
-    protected override ILedgerEventLog Create() => new MemoryEventLog();
+    private protected override ILedgerEventLog Create() => new MemoryEventLog();
 
     [Fact]
     public async Task The_oldest_blocks_are_discarded_when_the_size_limit_is_exceeded()
@@ -42,14 +42,14 @@ public sealed class LocalEventLogTests : EventLogConformance
 {
     private readonly MemoryDevice _device = new();
 
-    protected override ILedgerEventLog Create() => new LocalEventLog(_device, default, segmentBytes: 300);
+    private protected override ILedgerEventLog Create() => new LocalEventLog(_device, default, segmentBytes: 300);
 }
 
 public sealed class LargeSegmentEventLogTests : EventLogConformance
 {
     private readonly MemoryDevice _device = new();
 
-    protected override ILedgerEventLog Create() => new LocalEventLog(_device, default);
+    private protected override ILedgerEventLog Create() => new LocalEventLog(_device, default);
 
     [Fact]
     public async Task Reading_from_the_middle_of_a_large_segment_starts_at_the_requested_run()

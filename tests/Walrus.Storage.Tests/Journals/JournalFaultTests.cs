@@ -18,7 +18,7 @@ public sealed class JournalFaultTests
     [InlineData(DeviceOperationKind.Write, DeviceFaultKind.ShortWrite, 40)]
     [InlineData(DeviceOperationKind.Sync, DeviceFaultKind.Error, 0)]
     [InlineData(DeviceOperationKind.Write, DeviceFaultKind.ReadOnly, 0)]
-    public async Task A_failed_append_has_an_unknown_outcome_until_the_tail_is_read_again(
+    internal async Task A_failed_append_has_an_unknown_outcome_until_the_tail_is_read_again(
         DeviceOperationKind failing, DeviceFaultKind kind, int bytes)
     {
         await using var journal = new LocalLedgerJournal(Faulty());

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Tests.Journals;
 
 public sealed class MemoryLedgerJournalTests : LedgerJournalConformance
 {
-    protected override ILedgerJournal Create() => new MemoryLedgerJournal();
+    private protected override ILedgerJournal Create() => new MemoryLedgerJournal();
 
     [Fact]
     public async Task The_journal_stays_usable_after_it_is_disposed()
@@ -22,7 +22,7 @@ public sealed class LocalLedgerJournalTests : LedgerJournalConformance
 {
     private readonly TemporaryFolder _folder = new();
 
-    protected override ILedgerJournal Create() => new LocalLedgerJournal(_folder.Path);
+    private protected override ILedgerJournal Create() => new LocalLedgerJournal(_folder.Path);
 
     public override async ValueTask DisposeAsync()
     {
@@ -36,5 +36,5 @@ public sealed class LocalLedgerJournalWithSmallSegmentsTests : LedgerJournalConf
 {
     private readonly MemoryDevice _device = new();
 
-    protected override ILedgerJournal Create() => new LocalLedgerJournal(_device, new LocalJournalOptions { SegmentBytes = 200 });
+    private protected override ILedgerJournal Create() => new LocalLedgerJournal(_device, new LocalJournalOptions { SegmentBytes = 200 });
 }

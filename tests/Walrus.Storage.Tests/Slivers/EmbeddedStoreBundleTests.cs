@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Slivers.Log;
 using Walrus.Storage.Tests.Devices;
 using Walrus.Support.Stores;

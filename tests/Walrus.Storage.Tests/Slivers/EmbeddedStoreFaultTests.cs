@@ -1,5 +1,6 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Slivers.Log;
 using Walrus.Support.Stores;
 
@@ -21,7 +22,7 @@ public sealed class EmbeddedStoreFaultTests
     [InlineData(DeviceFaultKind.ShortWrite, 50)]
     [InlineData(DeviceFaultKind.Error, 0)]
     [InlineData(DeviceFaultKind.ReadOnly, 0)]
-    public async Task A_failed_write_is_reported_and_does_not_affect_reads_or_later_writes(DeviceFaultKind kind, int bytes)
+    internal async Task A_failed_write_is_reported_and_does_not_affect_reads_or_later_writes(DeviceFaultKind kind, int bytes)
     {
         await using (EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(Faulty, null, cancellationToken: Cancel))
         {

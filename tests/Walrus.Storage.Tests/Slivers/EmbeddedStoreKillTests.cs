@@ -1,4 +1,5 @@
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;

@@ -1,5 +1,6 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
@@ -18,7 +19,7 @@ public sealed class EmbeddedStorePointTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     /// <summary>The last operation on the segments: its kind, its occurrence, and the number of bytes that it completed.</summary>
-    public static TheoryData<string, DeviceOperationKind, int, int> Points => new()
+    internal static TheoryData<string, DeviceOperationKind, int, int> Points => new()
     {
         { "received, segment not created", DeviceOperationKind.Create, 2, 0 },
         { "segment created, header not written", DeviceOperationKind.Write, 3, 0 },
@@ -33,7 +34,7 @@ public sealed class EmbeddedStorePointTests : IDisposable
 
     [Theory, Scenario]
     [MemberData(nameof(Points))]
-    public async Task Acknowledged_slivers_survive_a_crash_at_each_point(string point, DeviceOperationKind kind, int count, int bytes)
+    internal async Task Acknowledged_slivers_survive_a_crash_at_each_point(string point, DeviceOperationKind kind, int count, int bytes)
     {
         foreach (bool keepsIndex in (bool[])[true, false])
         {

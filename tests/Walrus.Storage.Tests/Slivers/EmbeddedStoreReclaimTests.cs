@@ -1,5 +1,5 @@
 using Walrus.Storage.Devices;
-using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Slivers.Log;
 using Walrus.Support.Stores;
 

@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;

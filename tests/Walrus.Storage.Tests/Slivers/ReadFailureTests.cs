@@ -1,5 +1,6 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Slivers.Log;
 using Walrus.Support.Stores;
 
@@ -27,7 +28,7 @@ public sealed class ReadFailureTests : IDisposable
     [InlineData(DeviceFaultKind.Error, true)]
     [InlineData(DeviceFaultKind.Error, false)]
     [InlineData(DeviceFaultKind.BitFlip, false)]
-    public async Task All_slivers_are_readable_after_a_disk_outage(DeviceFaultKind fault, bool failsWrites)
+    internal async Task All_slivers_are_readable_after_a_disk_outage(DeviceFaultKind fault, bool failsWrites)
     {
         await using (EmbeddedSliverStore store = await FillAsync())
         {
@@ -58,7 +59,7 @@ public sealed class ReadFailureTests : IDisposable
     [Theory]
     [InlineData(DeviceFaultKind.Error)]
     [InlineData(DeviceFaultKind.BitFlip)]
-    public async Task A_read_that_fails_once_is_retried(DeviceFaultKind fault)
+    internal async Task A_read_that_fails_once_is_retried(DeviceFaultKind fault)
     {
         await using EmbeddedSliverStore store = await FillAsync();
         int reads = 0;
@@ -142,7 +143,7 @@ public sealed class ReadFailureTests : IDisposable
     [Theory]
     [InlineData(DeviceFaultKind.Error)]
     [InlineData(DeviceFaultKind.BitFlip)]
-    public async Task The_rewriter_reports_a_damaged_segment_once(DeviceFaultKind fault)
+    internal async Task The_rewriter_reports_a_damaged_segment_once(DeviceFaultKind fault)
     {
         FaultyDevice device = new(_disk, operation => new(_fault(operation), 8000));
         await using EmbeddedSliverStore store = await EmbeddedSliverStore.OpenAsync(device, null, new() { SegmentBytes = 100_000 }, Cancel);

@@ -1,5 +1,6 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Slivers.Log;
 using Walrus.Storage.Tests.Devices;
 using Walrus.Support.Stores;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;

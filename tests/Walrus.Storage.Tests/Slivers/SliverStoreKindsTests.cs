@@ -1,19 +1,20 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Slivers;
 
 public sealed class MemorySliverStoreTests : SliverStoreConformance
 {
-    protected override ValueTask<ISliverStore> CreateAsync() => ValueTask.FromResult<ISliverStore>(new MemorySliverStore());
+    private protected override ValueTask<ISliverStore> CreateAsync() => ValueTask.FromResult<ISliverStore>(new MemorySliverStore());
 }
 
 public sealed class EmbeddedSliverStoreTests : SliverStoreConformance
 {
     private readonly TemporaryFolder _folder = new();
 
-    protected override async ValueTask<ISliverStore> CreateAsync() =>
+    private protected override async ValueTask<ISliverStore> CreateAsync() =>
         await EmbeddedSliverStore.OpenAsync(_folder.Path, cancellationToken: Cancel);
 
     public override async ValueTask DisposeAsync()
@@ -28,6 +29,6 @@ public sealed class EmbeddedSliverStoreWithSmallSegmentsTests : SliverStoreConfo
 {
     private readonly MemoryDevice _device = new();
 
-    protected override async ValueTask<ISliverStore> CreateAsync() =>
+    private protected override async ValueTask<ISliverStore> CreateAsync() =>
         await EmbeddedSliverStore.OpenAsync(_device, null, new EmbeddedStoreOptions { SegmentBytes = 600, QueueLength = 2 }, Cancel);
 }

@@ -8,7 +8,7 @@ public abstract class LedgerSnapshotsConformance
 {
     protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    protected abstract ILedgerSnapshots Store { get; }
+    private protected abstract ILedgerSnapshots Store { get; }
 
     [Fact]
     public async Task Frames_are_read_back_unchanged()
@@ -50,7 +50,7 @@ public abstract class LedgerSnapshotsConformance
         Assert.Equal([4, 1], await Store.ListAsync(Cancel));
     }
 
-    protected static async Task<List<byte[]>> FramesAsync(ILedgerSnapshots store, long position)
+    private protected static async Task<List<byte[]>> FramesAsync(ILedgerSnapshots store, long position)
     {
         List<byte[]> frames = [];
         await foreach (ReadOnlyMemory<byte> frame in store.ReadAsync(position, Cancel))

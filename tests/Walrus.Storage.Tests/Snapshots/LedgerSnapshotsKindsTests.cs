@@ -1,16 +1,17 @@
 using Walrus.Storage.Devices;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests.Snapshots;
 
 public sealed class MemoryLedgerSnapshotsTests : LedgerSnapshotsConformance
 {
-    protected override ILedgerSnapshots Store { get; } = new MemoryLedgerSnapshots();
+    private protected override ILedgerSnapshots Store { get; } = new MemoryLedgerSnapshots();
 }
 
 public sealed class LocalLedgerSnapshotsInMemoryTests : LedgerSnapshotsConformance
 {
-    protected override ILedgerSnapshots Store { get; } = new LocalLedgerSnapshots(new MemoryDevice());
+    private protected override ILedgerSnapshots Store { get; } = new LocalLedgerSnapshots(new MemoryDevice());
 }
 
 public sealed class LocalLedgerSnapshotsTests : LedgerSnapshotsConformance, IDisposable
@@ -19,7 +20,7 @@ public sealed class LocalLedgerSnapshotsTests : LedgerSnapshotsConformance, IDis
 
     public LocalLedgerSnapshotsTests() => Store = new LocalLedgerSnapshots(Path.Combine(_folder.Path, "snapshots"));
 
-    protected override ILedgerSnapshots Store { get; }
+    private protected override ILedgerSnapshots Store { get; }
 
     public void Dispose() => _folder.Dispose();
 }

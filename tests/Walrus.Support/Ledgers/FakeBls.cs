@@ -12,7 +12,7 @@ namespace Walrus.Support.Ledgers;
 /// A fast fake of BLS signatures. Anyone can forge them, but they depend on the signers and the message, so tests still detect incorrect
 /// signatures.
 /// </summary>
-public sealed class FakeBls : IAggregateVerifier, IPossessionVerifier
+internal sealed class FakeBls : IAggregateVerifier, IPossessionVerifier
 {
     public static readonly ICertificateVerifier Certificates = new CertificateVerifier(new FakeBls());
 

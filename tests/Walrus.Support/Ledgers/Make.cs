@@ -13,7 +13,7 @@ using Walrus.Ledger.Snapshots;
 namespace Walrus.Support.Ledgers;
 
 /// <summary>Creates deterministic test values from small numbers.</summary>
-public static class Make
+internal static class Make
 {
     private static readonly ConcurrentDictionary<ulong, BlsSecretKey> SecretKeys = [];
 

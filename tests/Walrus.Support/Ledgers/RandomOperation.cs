@@ -12,7 +12,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Support.Ledgers;
 
 /// <summary>Maps random numbers to commands on the ledger's current objects. Most commands are valid, but some are not.</summary>
-public sealed record RandomOperation(int Kind, int First, int Second, int Third)
+internal sealed record RandomOperation(int Kind, int First, int Second, int Third)
 {
     public const int Kinds = OwnKinds + RandomStaking.Kinds + RandomMarkets.Kinds;
     private const int OwnKinds = 32;

@@ -8,7 +8,7 @@ using Walrus.Ledger.Releases;
 namespace Walrus.Support.Ledgers;
 
 /// <content>Helpers for the rules of an open network.</content>
-public sealed partial class TestLedger
+internal sealed partial class TestLedger
 {
     /// <summary>Makes all nodes announce the current release and vote to activate the feature. This takes two epochs.</summary>
     public void SwitchOnOpenNetwork()

@@ -7,7 +7,7 @@ using Walrus.Ledger.Objects;
 namespace Walrus.Support.Ledgers;
 
 /// <content>Helpers for capabilities and proposals.</content>
-public sealed partial class TestLedger
+internal sealed partial class TestLedger
 {
     public ObjectId NodeId(int index) => Genesis.NodeId(Machine.Network, index);
 

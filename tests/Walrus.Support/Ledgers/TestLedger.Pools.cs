@@ -6,7 +6,7 @@ using Walrus.Ledger.Pools;
 namespace Walrus.Support.Ledgers;
 
 /// <content>Helpers for storage pools.</content>
-public sealed partial class TestLedger
+internal sealed partial class TestLedger
 {
     public StoragePool CreatePool(Ed25519Account account, ulong capacity, uint epochs) =>
         Ok(account, new CreatePool(capacity, epochs)).Created.Select(Machine.FindStoragePool).OfType<StoragePool>().Single();

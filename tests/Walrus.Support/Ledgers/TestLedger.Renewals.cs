@@ -11,7 +11,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Support.Ledgers;
 
 /// <content>Helpers for kept blobs and for the prices, capacity and fees that affect their renewal.</content>
-public sealed partial class TestLedger
+internal sealed partial class TestLedger
 {
     public const ulong DayMs = 86_400_000;
 

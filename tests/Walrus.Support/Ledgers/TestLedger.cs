@@ -12,7 +12,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.Support.Ledgers;
 
 /// <summary>A ledger with signing accounts and a clock that the test controls.</summary>
-public sealed partial class TestLedger
+internal sealed partial class TestLedger
 {
     public TestLedger(int nodes = 4, ushort shards = 13, ulong epochMs = 1000, ulong capacity = 1_000_000_000, ulong? stake = null)
         : this(stake is { } each

@@ -7,7 +7,7 @@ namespace Walrus.Support.Stores;
 /// order. Requests do not actually wait; their duration is added to <see cref="Usage"/>.
 /// </summary>
 /// <param name="advance">Advances a fake clock by the duration of each request.</param>
-public sealed class HardDisk(Action<TimeSpan>? advance = null)
+internal sealed class HardDisk(Action<TimeSpan>? advance = null)
 {
     public const long BytesPerSecond = 150_000_000;
 

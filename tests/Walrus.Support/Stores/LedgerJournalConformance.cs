@@ -7,7 +7,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
 {
     protected CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    protected ILedgerJournal Journal { get; private set; } = null!;
+    private protected ILedgerJournal Journal { get; private set; } = null!;
 
     public virtual ValueTask InitializeAsync()
     {
@@ -21,7 +21,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
         return Journal.DisposeAsync();
     }
 
-    protected abstract ILedgerJournal Create();
+    private protected abstract ILedgerJournal Create();
 
     [Fact]
     public async Task A_new_journal_is_empty()
@@ -170,7 +170,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
         Assert.Equal(expected, await follower);
     }
 
-    protected async Task<List<string>> FollowAsync(ILedgerJournal journal, int count)
+    private protected async Task<List<string>> FollowAsync(ILedgerJournal journal, int count)
     {
         List<string> texts = [];
         while (texts.Count < count)
@@ -187,7 +187,7 @@ public abstract class LedgerJournalConformance : IAsyncLifetime
 
     protected Task<List<(long Position, string Text)>> ReadAsync(long from) => ReadAsync(Journal, from);
 
-    protected async Task<List<(long Position, string Text)>> ReadAsync(ILedgerJournal journal, long from)
+    private protected async Task<List<(long Position, string Text)>> ReadAsync(ILedgerJournal journal, long from)
     {
         List<(long, string)> records = [];
         await foreach (JournalRecord record in journal.ReadAsync(from, Cancel))

@@ -9,7 +9,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
 {
     protected CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    protected ISliverStore Store { get; private set; } = null!;
+    private protected ISliverStore Store { get; private set; } = null!;
 
     public virtual async ValueTask InitializeAsync() => Store = await CreateAsync();
 
@@ -19,7 +19,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
         return Store.DisposeAsync();
     }
 
-    protected abstract ValueTask<ISliverStore> CreateAsync();
+    private protected abstract ValueTask<ISliverStore> CreateAsync();
 
     [Fact]
     public async Task Batch_puts_add_only_new_slivers_and_batch_reads_accept_any_order()
@@ -348,7 +348,7 @@ public abstract class SliverStoreConformance : IAsyncLifetime
         }
     }
 
-    protected static ReadOnlyMemory<byte> TextOf(SliverKey key) => Bytes.Of($"{key.Blob.Bytes.ToArray()[0]}/{key.Shard}/{key.Axis}");
+    private protected static ReadOnlyMemory<byte> TextOf(SliverKey key) => Bytes.Of($"{key.Blob.Bytes.ToArray()[0]}/{key.Shard}/{key.Axis}");
 
     private static byte[] PayloadOf(SliverKey key) => Bytes.Random(key.GetHashCode() & 0xFFFF, 1 + key.Shard.Value * 997);
 

@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 using Walrus.Dashboard.Http;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]
 public sealed class BlobTests(Browser browser, Network network)

@@ -1,6 +1,6 @@
 using Microsoft.Playwright;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>A single instance of Debian's Chromium that all tests share.</summary>
 public sealed class Browser : IAsyncLifetime

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>
 /// Tests the Buckets page. It uses its own server, so that S3's background jobs add no blobs to the other tests' network.

@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 using Walrus.Client.S3;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>The steps that are shared by the tests of the Buckets page.</summary>
 public abstract class BucketWindow(Browser browser, Network network) : IAsyncDisposable

@@ -1,7 +1,7 @@
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]
 public sealed class ChallengesTests(Browser browser, Network network)

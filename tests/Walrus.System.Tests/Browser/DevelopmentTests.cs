@@ -2,7 +2,7 @@ using Microsoft.Playwright;
 using Walrus.Support.Servers;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]
 public sealed class DevelopmentTests(Browser browser, Network network)

@@ -3,7 +3,7 @@ using System.Text;
 using Walrus.Client.S3;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>Tests the file browser's remaining features: previews, renaming, locks, settings and large folders.</summary>
 [Suite(Suite.Dashboard)]

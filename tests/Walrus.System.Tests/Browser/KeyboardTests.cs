@@ -1,7 +1,7 @@
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>Tests keyboard navigation.</summary>
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]

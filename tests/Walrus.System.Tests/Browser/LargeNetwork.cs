@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Walrus.Client.Founding;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
@@ -12,19 +11,21 @@ using Walrus.Core.Messages;
 using Walrus.Dashboard;
 using Walrus.Dashboard.Watching;
 using Walrus.Grains;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>
 /// Serves the dashboard for a network of 100 nodes and 1000 shards, with a hundred events per blob. The network exists only on the ledger.
@@ -131,9 +132,9 @@ internal sealed class LargeNetwork : IAsyncDisposable
     private IEnumerable<Command> Store(int number)
     {
         Bytes32 root = new(Enumerable.Repeat((byte)0, 28).Concat(BitConverter.GetBytes(number)).ToArray());
-        BlobId blob = Core.Metadata.BlobIdDerivation.Derive(EncodingType.RS2, BlobBytes, root);
+        BlobId blob = Walrus.Core.Metadata.BlobIdDerivation.Derive(EncodingType.RS2, BlobBytes, root);
         ushort space = (ushort)(2 * (number % BlobsPerTransaction));
-        ulong encoded = (ulong)new Core.Parameters.RedStuffParameters(_machine.Genesis.Shards).EncodedLength(BlobBytes);
+        ulong encoded = (ulong)new Walrus.Core.Parameters.RedStuffParameters(_machine.Genesis.Shards).EncodedLength(BlobBytes);
         byte[] message = new ProtocolMessage(_machine.Epoch, new StorageConfirmation(blob, new BlobPersistence(null))).ToBytes();
         yield return new ReserveSpace(encoded, (uint)(2 + number % 50));
         yield return new RegisterBlob(ObjectArgument.Created(space), blob, root, BlobBytes, 1, Deletable: false);

@@ -1,4 +1,4 @@
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>Tests that pages stay fast on a large network. The measurements are printed for docs/reference/dashboard.md.</summary>
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]

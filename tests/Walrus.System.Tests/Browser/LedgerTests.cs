@@ -2,7 +2,7 @@ using System.Globalization;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]
 public sealed class LedgerTests(Browser browser, Network network)

@@ -1,7 +1,8 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using Walrus.Testing;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>A server with all roles, whose dashboard is served under a base path.</summary>
 public sealed class Network : IAsyncLifetime
@@ -64,7 +65,7 @@ public sealed class Network : IAsyncLifetime
     {
         WalrusTestClient client = new(Gateway);
         for (int i = 0; i < count; i++)
-            await client.StoreAsync(System.Security.Cryptography.RandomNumberGenerator.GetBytes(1000), epochs: 20);
+            await client.StoreAsync(RandomNumberGenerator.GetBytes(1000), epochs: 20);
     }
 
     public async Task<int> EpochAsync() => (int)(await new Walrus.Client.Ledger.LedgerClient(Gateway).GetInfoAsync()).Epoch.Value;

@@ -1,9 +1,10 @@
+using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]
 public sealed class OverviewTests(Browser browser, Network network)
@@ -31,7 +32,7 @@ public sealed class OverviewTests(Browser browser, Network network)
             await network.StartNodeAsync(node);
         await Expect(headline).ToHaveTextAsync("Your data is intact, but a disk failure can lose it", Soon);
 
-        int before = int.Parse(await epoch.TextContentAsync() ?? "", System.Globalization.CultureInfo.InvariantCulture);
+        int before = int.Parse(await epoch.TextContentAsync() ?? "", CultureInfo.InvariantCulture);
         await network.AdvanceEpochAsync();
         await Expect(epoch).ToHaveTextAsync($"{before + 1}", Soon);
         Assert.Empty(window.Complaints);

@@ -1,7 +1,7 @@
 using Microsoft.Playwright;
 using Walrus.Client.Ledger;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>
 /// Checks every page in light and dark mode, at desktop and phone widths. If WALRUS_SCREENSHOTS is set to a folder, screenshots are saved

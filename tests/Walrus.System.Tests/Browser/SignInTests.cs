@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 using Walrus.Support.Servers;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>Tests signing in to the dashboard with a token and through an OpenID provider. Each test has its own server.</summary>
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Walrus.Client.Ledger;
 using Walrus.Testing;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>Lists every page of the dashboard, on a network that has data for each of them.</summary>
 internal static class Site

@@ -3,7 +3,7 @@ using System.Text;
 using Microsoft.Playwright;
 using Walrus.Support.Servers;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>Tests published pages, each at its own origin.</summary>
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]

@@ -5,7 +5,7 @@ using Walrus.Client.S3;
 using Walrus.Testing;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>Tests the pages of a server with S3 and five disks.</summary>
 [Collection(nameof(BrowserCollection)), Needs(Tool.Chromium)]

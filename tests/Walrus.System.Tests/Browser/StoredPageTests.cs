@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.Playwright;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser;
 
 /// <summary>
 /// Tests what a stored page can access when its scripts run on the gateway's origin, in the browser of the server's owner.

@@ -1,6 +1,6 @@
-using Walrus.Cluster.Tests.Pages;
+using Walrus.System.Tests.Cluster.Pages;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster;
 
 public sealed class ContractsManualTests
 {

@@ -2,9 +2,10 @@ using System.Diagnostics;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster;
 
 /// <summary>Checks that startup reads only the end of the journal, and that fetching an old block reads only that block.</summary>
 [Suite(Suite.Scale)]

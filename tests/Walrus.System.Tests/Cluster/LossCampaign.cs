@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Globalization;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
+using Walrus.System.Tests.Cluster.Clusters;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster;
 
 /// <summary>Describes the blobs that a campaign stores and the processes that it kills in the meantime.</summary>
 internal sealed record LossPlan
@@ -117,7 +119,7 @@ internal sealed class LossCampaign(ServerCluster cluster, LossPlan plan, ITestOu
         await Until("a process orders the ledger", async () => (orderer = await cluster.FindOrdererAsync()) is not null);
         Say($"the ledger is ordered by {orderer}");
         string[] parts = orderer!.Split('-');
-        int index = int.Parse(parts[1], System.Globalization.CultureInfo.InvariantCulture);
+        int index = int.Parse(parts[1], CultureInfo.InvariantCulture);
         if (parts[0] == "node")
             return nodes.Contains(index) ? nodes : [index, .. nodes[1..]];
         await cluster.KillGatewayAsync(index);

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Npgsql;
-using Walrus.Cluster.Tests.Pages;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Pages;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster;
 
 /// <summary>Checks that the commands on a page of the manual work as written when they are pasted into one shell in order.</summary>
 [Needs(Tool.Postgres, Tool.Shell)]

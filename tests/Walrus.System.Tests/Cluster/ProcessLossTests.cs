@@ -1,6 +1,7 @@
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster;
 
 /// <summary>Checks that every acknowledged blob can be read back, regardless of which processes were killed in the meantime.</summary>
 [Suite(Suite.Crashes)]

@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Hosts;
-using Walrus.Cluster.Tests.Security;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
+using Walrus.System.Tests.Cluster.Security;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster;
 
 /// <summary>
 /// Counts the network round trips of 1 KB requests, including the client's own. Each request is timed at two different link delays, and the

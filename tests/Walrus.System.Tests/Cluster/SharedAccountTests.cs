@@ -3,10 +3,11 @@ using System.Net;
 using System.Text.Json;
 using Npgsql;
 using Walrus.Client.Ledger;
-using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
+using Walrus.System.Tests.Cluster.Upgrades;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster;
 
 /// <summary>
 /// Tests two gateway processes that pay from one account. The test pauses a store request at a chosen step from outside the processes: a

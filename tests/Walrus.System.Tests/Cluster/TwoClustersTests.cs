@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
@@ -10,11 +9,12 @@ using Walrus.Core.Signatures;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster;
 
 /// <summary>
 /// Tests a node of a second cluster, which has only the genesis file and HTTP access to the first. The node joins the committee, serves

@@ -1,13 +1,15 @@
 using System.Security.Cryptography;
 using Npgsql;
-using Walrus.Client.Founding;
-using Walrus.Storage.Clusters;
-using Walrus.Storage.Failover;
+using Walrus.Ledger.Founding;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres;
+using Walrus.Storage.Postgres.Clusters;
+using Walrus.Storage.Postgres.Failover;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests;
+namespace Walrus.System.Tests.StorageServers;
 
 /// <summary>Tests connection strings for a primary and its standby. The primary is behind a link that can fall silent or move.</summary>
 [Needs(Tool.Postgres)]

@@ -1,9 +1,11 @@
 using Npgsql;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests;
+namespace Walrus.System.Tests.StorageServers;
 
 /// <summary>Tests the connection pool on a dedicated server, because the tests count and exhaust its connections.</summary>
 [Needs(Tool.Postgres)]

@@ -1,10 +1,11 @@
 using System.Text.Json;
 using Npgsql;
 using Walrus.Client.Json;
-using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
 
-namespace Walrus.Storage.Servers.Tests;
+namespace Walrus.System.Tests.StorageServers;
 
 /// <summary>Tests what a server's status says while its database gets and loses a synchronous standby.</summary>
 [Needs(Tool.Postgres)]

@@ -8,7 +8,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Slivers;
 
-namespace Walrus.Client.Reading;
+namespace Walrus.Client.Reading.Compact;
 
 /// <summary>Gets rows of a column blob's columns from one node at a time, and records how each node behaves.</summary>
 internal sealed class ColumnDownloader(

@@ -1,7 +1,7 @@
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Client.Reading;
+namespace Walrus.Client.Reading.Compact;
 
 /// <summary>Knows which nodes hold the columns of a column blob, and in which order one read should query them.</summary>
 internal sealed class ColumnSources(BlobId blob, CommitteeSnapshot committee, NodeReputation reputation, IEnumerable<ObjectId> askedLast)

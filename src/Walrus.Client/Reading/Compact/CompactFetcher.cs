@@ -5,7 +5,7 @@ using Walrus.Core.Compact;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 
-namespace Walrus.Client.Reading;
+namespace Walrus.Client.Reading.Compact;
 
 /// <summary>Collects columns of a column blob from all their holders. Each read has an instance, and makes one call at a time.</summary>
 internal sealed class CompactFetcher(VerifiedBlobMetadata metadata, ColumnSources sources, ColumnDownloader downloader, TimeProvider time)

@@ -5,7 +5,7 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 
-namespace Walrus.Client.Reading;
+namespace Walrus.Client.Reading.Compact;
 
 /// <summary>
 /// Reads a range of a column blob, one window of rows at a time, and loads the next window while the current one is copied. Rows are

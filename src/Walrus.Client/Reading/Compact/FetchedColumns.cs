@@ -1,7 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Slivers;
 
-namespace Walrus.Client.Reading;
+namespace Walrus.Client.Reading.Compact;
 
 /// <summary>Consecutive rows of a column blob.</summary>
 internal readonly record struct RowRange(int First, int Count);

@@ -2,7 +2,7 @@ using Walrus.Client.Buffers;
 using Walrus.Core.Buffers;
 using Walrus.Core.Compact;
 
-namespace Walrus.Client.Reading;
+namespace Walrus.Client.Reading.Compact;
 
 /// <summary>Consecutive rows of a column blob that are ready to be copied.</summary>
 internal interface IRowWindow : IDisposable

@@ -2,10 +2,11 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Renewing;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Pool;
 
 namespace Walrus.Gateway.Blobs.Renewing;
 

@@ -12,9 +12,12 @@ using Walrus.Gateway.Aggregating;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Relaying;
 using Walrus.Grains.Blobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Blobs.Storing;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication;
 using Walrus.Storage;
 
 namespace Walrus.Hosting.Recovery.Copies;

@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Stores;
+using Walrus.Runtime.Replication.History;
 using Walrus.Storage;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;

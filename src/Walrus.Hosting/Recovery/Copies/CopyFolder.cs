@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Files;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication.History;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Walrus.Core.Bcs;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
 using Walrus.S3.Catalog;
 using Walrus.S3.Recovery;
 using Walrus.Storage;

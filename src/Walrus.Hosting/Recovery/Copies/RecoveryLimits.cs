@@ -1,4 +1,4 @@
-using Walrus.Hosting.Nodes;
+using Walrus.Node.Healing;
 
 namespace Walrus.Hosting.Recovery.Copies;
 

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Bcs;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;

@@ -1,13 +1,13 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
 
 namespace Walrus.Hosting.Recovery.Keys;
 

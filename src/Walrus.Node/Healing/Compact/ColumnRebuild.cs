@@ -6,10 +6,12 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Node.Expiry;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Node.Healing;
+namespace Walrus.Node.Healing.Compact;
 
 /// <summary>
 /// Rebuilds the lost columns of column blobs. Even one column requires decoding the whole blob, so each decode also stores the columns

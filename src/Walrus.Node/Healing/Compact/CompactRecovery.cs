@@ -4,9 +4,9 @@ using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Grains;
-using Walrus.Grains.Epochs;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Node.Healing;
+namespace Walrus.Node.Healing.Compact;
 
 /// <summary>The result of an attempt to recover a column blob.</summary>
 internal enum CompactVerdict

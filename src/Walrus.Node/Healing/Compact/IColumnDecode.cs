@@ -4,7 +4,7 @@ using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Healing;
+namespace Walrus.Node.Healing.Compact;
 
 /// <summary>
 /// Decodes and re-encodes one column blob, to rebuild the columns (slivers) of the requested shards. The rebuilt columns are available

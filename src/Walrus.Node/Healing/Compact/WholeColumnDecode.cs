@@ -1,5 +1,6 @@
 using Walrus.Client.Committees;
 using Walrus.Client.Reading;
+using Walrus.Client.Reading.Compact;
 using Walrus.Client.Work;
 using Walrus.Client.Writing;
 using Walrus.Core.Compact;
@@ -9,7 +10,7 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Slivers;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Healing;
+namespace Walrus.Node.Healing.Compact;
 
 /// <summary>Decodes a column blob in memory, from whole columns. This takes the fewest requests and disk seeks.</summary>
 internal sealed class WholeColumnDecode(BlobReader reader, VerifiedBlobMetadata metadata, IEnumerable<ShardIndex> wanted) : IColumnDecode

@@ -1,5 +1,6 @@
 using Walrus.Client.Committees;
 using Walrus.Client.Reading;
+using Walrus.Client.Reading.Compact;
 using Walrus.Client.Work;
 using Walrus.Core.Buffers;
 using Walrus.Core.Compact;
@@ -9,7 +10,7 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Slivers;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Healing;
+namespace Walrus.Node.Healing.Compact;
 
 /// <summary>
 /// Decodes a column blob that does not fit in memory, one window (a range of rows) at a time. The rebuilt columns can be stored only after

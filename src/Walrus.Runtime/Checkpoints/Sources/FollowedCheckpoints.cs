@@ -1,10 +1,12 @@
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Proofs;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Following;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints.Sources;
 
 /// <summary>
 /// The checkpoint source of a follower. It queries a contact first, so that the nodes do not have to sign once for every operator. If the

@@ -1,14 +1,14 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Checkpoints;
 using Walrus.Ledger.Checkpoints;
+using Walrus.Runtime.Contracts;
 
-namespace Walrus.Grains.Checkpoints;
+namespace Walrus.Runtime.Checkpoints.Sources;
 
 /// <summary>
 /// Provides the committee's signatures to a process. The results are unverified; <see cref="CheckpointKeeper"/> verifies them.
 /// </summary>
-public interface ICheckpointSource
+internal interface ICheckpointSource
 {
     /// <summary>Returns the checkpoint of the block at a height, or null if none is currently available.</summary>
     Task<Checkpoint?> CertifyAsync(ulong height);

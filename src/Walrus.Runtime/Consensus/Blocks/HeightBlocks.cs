@@ -1,19 +1,23 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using Walrus.Consensus;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
 using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Blocks;
 
 /// <summary>
 /// Holds the state of one height, which all nodes in this process share: its context and the blocks that are built or proposed for it.

@@ -1,12 +1,20 @@
-using Walrus.Consensus;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Joining;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Blocks;
 
 /// <summary>
 /// Connects consensus to this operator's journal. It reads each height's context from the replica, and appends the decisions.

@@ -5,13 +5,20 @@ using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Client.Watching;
 using Walrus.Consensus;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Consensus.Blocks;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Monitoring;
 
 /// <summary>Reports the state of consensus in the status, the metrics and <c>/health</c>. Only the consensus loop updates it.</summary>
 internal sealed partial class ConsensusMonitor

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
-using Walrus.Consensus;
+using Walrus.Consensus.Messages;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Runtime.Consensus.Wire;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Monitoring;
 
 /// <summary>Two conflicting votes that one node signed for the same step.</summary>
 internal sealed record Evidence(ObjectId Node, uint Epoch, Vote First, Vote Second);

@@ -4,14 +4,17 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Peers;
 
 /// <summary>
 /// Determines whether this process has the committee's latest block, and why no blocks are being decided. A partitioned process and a

@@ -1,12 +1,15 @@
-using Walrus.Consensus;
+using Walrus.Consensus.Messages;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Peers;
 
 /// <summary>Handles the consensus requests to this process's nodes, independently of HTTP.</summary>
 internal sealed class ConsensusInbox(
@@ -36,7 +39,7 @@ internal sealed class ConsensusInbox(
     }
 
     /// <summary>Accepts length-prefixed transactions that another process has forwarded.</summary>
-    /// <exception cref="Core.ProtocolException">The body is malformed.</exception>
+    /// <exception cref="Walrus.Core.ProtocolException">The body is malformed.</exception>
     public void ReceiveTransactions(ReadOnlySpan<byte> body)
     {
         // Drop the transactions, because nothing empties the pool until the loop runs. The sender retries, or another member has them.

@@ -1,7 +1,9 @@
-using Walrus.Consensus;
-using Walrus.Grains.Time;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Peers;
 
 /// <summary>
 /// Fetches missing decisions from a few peers at a time (consensus 8). Peers that claim a later height are tried first. A peer that then

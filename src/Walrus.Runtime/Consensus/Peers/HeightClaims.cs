@@ -1,6 +1,6 @@
 using Walrus.Core.Parameters;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Peers;
 
 /// <summary>One member's claim about the ledger's height.</summary>
 /// <param name="Weight">The member's number of shards.</param>

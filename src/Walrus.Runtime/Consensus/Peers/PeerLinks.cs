@@ -4,15 +4,19 @@ using System.Net.Http.Headers;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
-using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Peers;
 
 /// <summary>The size limits that all nodes agree on (consensus 11).</summary>
 internal static class ConsensusLimits

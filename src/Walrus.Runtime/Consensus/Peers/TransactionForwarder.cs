@@ -1,11 +1,13 @@
 using Walrus.Consensus;
+using Walrus.Consensus.Committees;
 using Walrus.Core.Bcs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pool;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Peers;
 
 /// <summary>
 /// Sends this operator's transactions to the proposer, and to all members if they are late or urgent (consensus 12). It also relays other

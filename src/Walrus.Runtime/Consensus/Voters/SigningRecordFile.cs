@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Walrus.Consensus;
+using Walrus.Consensus.Seam;
 using Walrus.Core.Bcs;
+using Walrus.Runtime.Consensus.Wire;
 using Walrus.Storage;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Voters;
 
 /// <summary>
 /// Stores a node's signing record on disk (consensus 7). Two files are overwritten alternately, so a write needs one sync, and a torn write

@@ -1,9 +1,13 @@
 using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Consensus.Blocks;
+using Walrus.Runtime.Nodes;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Voters;
 
 /// <summary>
 /// Wraps a <see cref="Validator"/> with its key, its signing record and its pending outputs. A voter without a node only verifies

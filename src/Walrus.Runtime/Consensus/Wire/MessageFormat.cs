@@ -1,11 +1,15 @@
 using System.Collections.Immutable;
-using Walrus.Consensus;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
-using Request = Walrus.Consensus.Request;
+using Walrus.Runtime.Consensus.Voters;
+using Request = Walrus.Consensus.Messages.Request;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Wire;
 
 /// <summary>
 /// Serializes consensus messages and the signing record (consensus 11). The read methods throw only <see cref="BcsException"/>.

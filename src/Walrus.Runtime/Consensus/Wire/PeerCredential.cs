@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Wire;
 
 /// <summary>
 /// Authenticates the node that sent a batch of messages (consensus 11). It is signed with the node's account key, which costs a fortieth of

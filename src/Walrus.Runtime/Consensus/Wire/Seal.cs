@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
-using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Blocks;
 
-namespace Walrus.Grains.Consensus;
+namespace Walrus.Runtime.Consensus.Wire;
 
 /// <summary>
 /// The data that the journal stores with a decided block: its envelope, its commit certificate and the proposer rotation for the next

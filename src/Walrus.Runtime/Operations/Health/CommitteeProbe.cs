@@ -1,13 +1,14 @@
 using Walrus.Client.Health;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Consensus;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>The result of a health probe of a storage node.</summary>
 /// <param name="Health">The node's report, or null if the probe failed.</param>

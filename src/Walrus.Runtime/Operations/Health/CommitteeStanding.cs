@@ -3,7 +3,7 @@ using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>The reason why a node is not selected for the committee.</summary>
 internal enum Exclusion

@@ -1,7 +1,7 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>The information about a cluster's disks that is needed to compute the <see cref="Margin"/>.</summary>
 /// <param name="Devices">The disks that each node has in service.</param>

@@ -4,9 +4,9 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
 using Walrus.Client.Text;
 using Walrus.Client.Watching;
-using Walrus.Grains.Jobs;
+using Walrus.Runtime.Operations.Jobs;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>A problem that this process or one of its nodes can have.</summary>
 internal sealed record Problem(ProblemKind Kind)

@@ -1,10 +1,10 @@
 using Walrus.Client.Committees;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>Determines whether the layout of nodes, disks and hosts protects column blobs. It is cheap enough for every upload.</summary>
 internal sealed class LayoutMonitor(NetworkSurvey survey, CommitteeDirectory committees, NetworkClock clock)

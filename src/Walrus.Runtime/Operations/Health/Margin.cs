@@ -2,7 +2,7 @@ using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>
 /// Computes how many more disks and nodes can fail, in the worst case. The status, <c>/health</c>, the dashboard and the alerts all use

@@ -1,7 +1,7 @@
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>What a storage node contributes to the <see cref="Margin"/>.</summary>
 /// <param name="Shards">The number of shards that the ledger assigns to the node.</param>

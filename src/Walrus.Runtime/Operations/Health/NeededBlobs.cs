@@ -4,7 +4,7 @@ using Walrus.Core.Parameters;
 using Walrus.Ledger;
 using Walrus.Ledger.Queries;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>
 /// Decides which certified blobs count for the margin and for a rebuild. S3 leaves emptied blobs and old snapshots on the ledger for a

@@ -3,16 +3,16 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.History;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>The network's status, and the <c>Margin</c> that was used to compute its fault tolerance.</summary>
 internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin)

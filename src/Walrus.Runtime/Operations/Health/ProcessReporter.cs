@@ -1,13 +1,13 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.History;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>A process as it appears in the network's status.</summary>
 /// <param name="Name">The process's name, which is unique in the cluster. It contains the instance id of its metrics and traces.</param>
@@ -94,7 +94,7 @@ internal sealed class ProcessReporter(
 }
 
 /// <summary>Represents one process of the cluster. The grain key is the address of its silo.</summary>
-[Alias("walrus.process")]
+[Alias("walrus.process"), GrainInterfaceType("walrus.process")]
 internal interface IProcessGrain : IGrainWithStringKey
 {
     /// <summary>

@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Json;
-using Walrus.Grains.Challenges;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Challenges;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>
 /// Knows which members have failed to prove their shards. A failure stands until the node passes a later challenge, or leaves the

@@ -1,13 +1,13 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Outlook;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>Measures the disk space of this process's nodes, and estimates how much more the network can store.</summary>
 internal sealed class SpaceMeter(LedgerReplica replica, LocalNodes nodes, DiskReport? disks = null)

@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Ledger;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>Queries about the encodings of the certified blobs. Each takes constant time.</summary>
 internal static class StoredEncodings

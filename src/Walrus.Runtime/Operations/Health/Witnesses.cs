@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Health;
+namespace Walrus.Runtime.Operations.Health;
 
 /// <summary>
 /// Lets the processes of a cluster tell each other what they have seen in their database. After a failover, one process may be the only one
@@ -47,7 +47,7 @@ internal sealed partial class Witnesses(ISiloStatusOracle silos, IGrainFactory g
 }
 
 /// <summary>Answers for the <see cref="Witnesses"/> of one process. The grain key is the address of its silo.</summary>
-[Alias("walrus.witness")]
+[Alias("walrus.witness"), GrainInterfaceType("walrus.witness")]
 internal interface IWitnessGrain : IGrainWithStringKey
 {
     /// <summary>Returns null if the process knows nothing about the subject.</summary>

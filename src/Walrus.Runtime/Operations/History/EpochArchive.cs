@@ -2,11 +2,12 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>
 /// Reads past epochs of any age from the ledger. An epoch costs one block if the <see cref="EpochIndex"/> has its mark, and otherwise a

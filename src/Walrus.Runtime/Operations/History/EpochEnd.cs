@@ -3,7 +3,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Events;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>The block that ended an epoch.</summary>
 /// <param name="Events">The block's events about rewards, the challenge and the next committee.</param>

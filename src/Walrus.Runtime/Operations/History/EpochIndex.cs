@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using Microsoft.Win32.SafeHandles;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>The block that ended an epoch, and the figures of that moment, which the ledger's events do not contain.</summary>
 internal sealed record EpochMark(ulong Height, ulong StoredBytes, int MovedShards);

@@ -1,12 +1,13 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>When and why a node lost its shards through its own fault.</summary>
 /// <param name="StartMs">The end of <paramref name="FirstEpoch"/>, which is when the ledger judged that epoch.</param>

@@ -1,4 +1,4 @@
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>Where a process keeps its history. Without files, it is kept in memory.</summary>
 internal sealed record HistoryFolder(string? IncidentFile = null, string? EpochFile = null)

@@ -1,13 +1,14 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>
 /// Records the end of each epoch, and this process's incidents. A history that cannot be written is logged and shown with the job, but it

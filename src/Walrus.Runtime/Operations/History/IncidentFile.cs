@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
 using Walrus.Core.Files;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>Keeps a process's incidents across restarts.</summary>
 internal sealed partial class IncidentFile(HistoryFolder folder, ILogger<IncidentFile> logger)

@@ -1,6 +1,6 @@
 using Walrus.Client.Json;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>
 /// The incidents of one process. It compares what is wrong now with what was wrong before, merges repeats, and stays bounded. It uses no

@@ -1,10 +1,10 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>Keeps this process's incidents up to date, and saves them. It is not thread-safe.</summary>
 internal sealed class IncidentRecorder(

@@ -1,10 +1,10 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>Describes what is wrong now: the problems of <c>/health</c>, told separately for each node and each disk.</summary>
 internal sealed class IncidentSources(

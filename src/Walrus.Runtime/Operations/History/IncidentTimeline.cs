@@ -1,7 +1,7 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 
-namespace Walrus.Grains.History;
+namespace Walrus.Runtime.Operations.History;
 
 /// <summary>
 /// Combines the incidents of a cluster's processes. What several have seen is listed once, and consequences are listed under their cause.

@@ -1,12 +1,12 @@
 using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Staking;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Grains.Holders;
+namespace Walrus.Runtime.Operations.Holders;
 
 /// <summary>Finds what a holder should know about nodes, at one height of the ledger. Use it under the replica's lock.</summary>
 internal sealed class NodeWarnings(LedgerMachine machine, ProofBook proofs)

@@ -4,7 +4,7 @@ using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Governance;
 
-namespace Walrus.Grains.Holders;
+namespace Walrus.Runtime.Operations.Holders;
 
 /// <summary>Puts the open proposals into words, once for each block.</summary>
 internal sealed class ProposalBook

@@ -1,13 +1,13 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Queries;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Grains.Holders;
+namespace Walrus.Runtime.Operations.Holders;
 
 /// <summary>
 /// Describes stakes to their holder. The ledger API, the command, the clients and the dashboard all show these figures. It reads only the

@@ -1,15 +1,16 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.History;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Queries;
 using Walrus.Ledger.Staking;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Holders;
+namespace Walrus.Runtime.Operations.Holders;
 
 /// <summary>Compares the nodes by what they have recently earned, lost and proven.</summary>
 internal sealed class YieldBook(LedgerReplica replica, EpochArchive archive, ProofBook proofs)

@@ -1,6 +1,6 @@
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Grains.Jobs;
+namespace Walrus.Runtime.Operations.Jobs;
 
 /// <summary>
 /// A background job. The job implements one step, and its <see cref="JobRunner"/> schedules the steps so that they never overlap.

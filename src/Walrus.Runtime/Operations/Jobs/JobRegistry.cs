@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Grains.Jobs;
+namespace Walrus.Runtime.Operations.Jobs;
 
 internal enum JobState
 {

@@ -1,11 +1,12 @@
 using System.Data.Common;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Jobs;
+namespace Walrus.Runtime.Operations.Jobs;
 
 /// <summary>Schedules and runs the steps of one job. It backs off after failures, logs them and reports them in <c>/health</c>.</summary>
 internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthRegistry? health, TimeProvider time, ILogger logger)

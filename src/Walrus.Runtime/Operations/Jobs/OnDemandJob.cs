@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Walrus.Grains.Jobs;
+namespace Walrus.Runtime.Operations.Jobs;
 
 /// <summary>
 /// A job that runs only when its owner calls <c>Wake</c>. After a failure, it is not retried until the owner calls <c>Wake</c> again.

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 
-namespace Walrus.Grains.Jobs;
+namespace Walrus.Runtime.Operations.Jobs;
 
 /// <summary>
 /// Lets periodic jobs wake up together, on the whole seconds of a clock. An idle process then wakes its threads once for all of them,

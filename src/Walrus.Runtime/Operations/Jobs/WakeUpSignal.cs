@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Jobs;
+namespace Walrus.Runtime.Operations.Jobs;
 
 /// <summary>Wakes an <see cref="IWakingJob"/> from any thread.</summary>
 internal sealed class WakeUpSignal

@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>The result of one request to a webhook.</summary>
 /// <param name="Result">The status code, or a word for the kind of failure. Metrics use it as a label.</param>

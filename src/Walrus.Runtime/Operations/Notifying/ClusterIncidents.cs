@@ -1,8 +1,8 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
-using Walrus.Grains.History;
+using Walrus.Runtime.Operations.History;
 
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>The incidents that the responding processes report at one moment. None of them has its reason.</summary>
 internal sealed class ClusterIncidents

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Walrus.Client.Json;
-using Walrus.Grains.Health;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>Posts messages to <c>--notify-url</c>. Thread-safe.</summary>
 internal sealed class MessageSender(NotifySettings settings, NoticeTimes times, ProcessIdentity identity, NetworkClock clock) : IDisposable

@@ -4,7 +4,7 @@ using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
 
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>Puts notices into words. A message never has an incident's reason, which may name folders and addresses.</summary>
 internal static partial class MessageWriter

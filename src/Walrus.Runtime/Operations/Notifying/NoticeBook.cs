@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Walrus.Client.Json;
 
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>
 /// Remembers which messages are due, and which the receiver has accepted. A notice only ever moves forward, so the processes of a cluster

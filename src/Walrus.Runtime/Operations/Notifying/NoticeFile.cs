@@ -2,10 +2,10 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
 using Walrus.Core.Files;
-using Walrus.Grains.History;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>
 /// Keeps the notices across restarts. A disk that is full or hangs must not hold up the message about it, so failures are only logged.

@@ -1,7 +1,7 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>
 /// Decides when an incident has begun or ended for the receiver. It compares what is wrong now with the book, so a missed look loses

@@ -4,11 +4,11 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>
 /// Tells the receiver of <c>--notify-url</c> when an incident of the cluster begins or ends. It needs no database. Every process with

@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>Where the messages about incidents go. This is not a record, because a record would print the secret URL.</summary>
 /// <param name="findLink">Returns the page that lists the incidents, or null if this process knows of none.</param>

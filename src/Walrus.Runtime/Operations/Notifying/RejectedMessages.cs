@@ -1,6 +1,6 @@
 using Walrus.Client.Json;
 
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>
 /// The messages that the receiver has called invalid. They wait aside, so that they hold up no other. The fault may be the receiver's, so

@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using Walrus.Client.Http;
 
-namespace Walrus.Grains.Notifying;
+namespace Walrus.Runtime.Operations.Notifying;
 
 /// <summary>Posts JSON to a URL that may be a secret. The URL reaches no trace, and no description of a failure.</summary>
 internal sealed class WebhookPoster(TimeSpan timeout, TimeProvider time) : IDisposable

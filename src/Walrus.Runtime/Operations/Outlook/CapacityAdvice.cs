@@ -6,7 +6,7 @@ using Walrus.Ledger.Accounting;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 internal static class CapacityAdvice
 {

@@ -1,8 +1,8 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 /// <summary>Combines the outlooks of a cluster's processes into one list, with the most urgent entry first.</summary>
 internal static class ClusterOutlook

@@ -1,7 +1,7 @@
-using Walrus.Grains.Epochs;
 using Walrus.Ledger;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 internal static class EpochDates
 {

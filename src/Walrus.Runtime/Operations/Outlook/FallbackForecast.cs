@@ -1,7 +1,7 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 /// <summary>
 /// Adjusts the disk space forecast while nodes are down. Uploads then fall back to full blobs, and the extra usage would take hours to

@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 /// <summary>The amount of a resource that remained at a point in time.</summary>
 internal readonly record struct Reading(DateTimeOffset At, double Left);

@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 /// <summary>A component with a resource that can run out. Register it as a singleton of this interface.</summary>
 internal interface IOutlookSource

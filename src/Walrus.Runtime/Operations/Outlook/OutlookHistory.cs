@@ -3,7 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Files;
 
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 /// <summary>Hourly readings of the last five weeks. It is not thread-safe.</summary>
 /// <param name="file">The file, with one line per reading: Unix time, amount and series. If null, readings stay in memory.</param>

@@ -1,12 +1,12 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 /// <summary>Reads every source, adds forecasts from the history, and publishes the result.</summary>
 internal sealed class OutlookJob(

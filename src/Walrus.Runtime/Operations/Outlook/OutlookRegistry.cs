@@ -3,10 +3,10 @@ using System.Globalization;
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Watching;
-using Walrus.Grains.Health;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 /// <summary>The latest outlook of this process. The status, <c>/health</c> and the metrics read it from memory.</summary>
 internal sealed class OutlookRegistry

@@ -1,8 +1,9 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Outlook;
+namespace Walrus.Runtime.Operations.Outlook;
 
 /// <summary>
 /// Measures what accounts pay for storage and fees: the decrease in the balance, minus the WAL that the ledger's events show as

@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Time;
+namespace Walrus.Runtime.Operations.Time;
 
 /// <summary>A time to which the machine's clock has leapt, and how long the process has run since without the clock going back.</summary>
 internal sealed record ClockLeap(DateTimeOffset To, TimeSpan Held);

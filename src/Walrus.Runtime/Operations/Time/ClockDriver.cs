@@ -1,23 +1,23 @@
 using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Time;
+namespace Walrus.Runtime.Operations.Time;
 
 /// <summary>A reading of the network's clock.</summary>
-public readonly record struct ClockReading(DateTimeOffset Now, Epoch Epoch);
+internal readonly record struct ClockReading(DateTimeOffset Now, Epoch Epoch);
 
 /// <summary>
 /// Advances the clock of a development network from one deadline to the next, and waits at each until the ledger has acted on it. Skipping
 /// a week therefore produces the same blocks as waiting a week.
 /// </summary>
-public sealed class ClockDriver(
+internal sealed class ClockDriver(
     NetworkClock clock, LedgerReplica replica, ILedgerOrderer ledger, ChallengePace? challenge = null) : IDisposable
 {
     private static readonly TimeSpan StageTimeout = TimeSpan.FromSeconds(30);

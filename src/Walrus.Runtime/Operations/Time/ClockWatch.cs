@@ -2,18 +2,18 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Time;
+namespace Walrus.Runtime.Operations.Time;
 
 /// <summary>
 /// Decides when to trust the machine's clock after it has jumped. The clock must be stable for a minute, and must not be contradicted by
 /// most storage nodes on other machines. This service also reports clock problems.
 /// </summary>
-public sealed partial class ClockWatch(
+internal sealed partial class ClockWatch(
     NetworkClock clock, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own,
     StorageNodeClients clients, ILogger<ClockWatch> logger)
     : BackgroundService, IJob

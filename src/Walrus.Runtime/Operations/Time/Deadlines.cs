@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Time;
+namespace Walrus.Runtime.Operations.Time;
 
 /// <summary>
 /// Short timeouts for storing and reading blobs, measured in real time. When one expires, the operation fails or uses a fallback.

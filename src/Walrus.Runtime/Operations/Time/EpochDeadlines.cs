@@ -1,6 +1,6 @@
 using Walrus.Ledger.Epochs;
 
-namespace Walrus.Grains.Epochs;
+namespace Walrus.Runtime.Operations.Time;
 
 internal static class EpochDeadlines
 {

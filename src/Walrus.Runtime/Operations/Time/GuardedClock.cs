@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Time;
+namespace Walrus.Runtime.Operations.Time;
 
 /// <summary>
 /// A wall clock that ignores jumps of the machine's clock. It follows the machine's clock while that is within a minute of the steady
@@ -6,7 +6,7 @@ namespace Walrus.Grains.Time;
 /// monitors.
 /// </summary>
 /// <param name="machine">The machine's clocks.</param>
-public sealed class GuardedClock(TimeProvider machine) : TimeProvider
+internal sealed class GuardedClock(TimeProvider machine) : TimeProvider
 {
     /// <summary>How far the machine's clock may deviate and still be trusted.</summary>
     public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
@@ -86,7 +86,7 @@ public sealed class GuardedClock(TimeProvider machine) : TimeProvider
 /// and stops activating grains and firing timers while that time is earlier than a time that it has already seen.
 /// </summary>
 /// <param name="machine">The machine's clocks.</param>
-public sealed class SteadyClock(TimeProvider machine) : TimeProvider
+internal sealed class SteadyClock(TimeProvider machine) : TimeProvider
 {
     private readonly DateTimeOffset _start = machine.GetUtcNow();
     private readonly long _started = machine.GetTimestamp();

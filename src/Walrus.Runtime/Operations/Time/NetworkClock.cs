@@ -1,13 +1,13 @@
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Time;
+namespace Walrus.Runtime.Operations.Time;
 
 /// <summary>
 /// The network's time, which is the machine's clock plus an offset that only grows. It is separate from the time provider that Orleans
 /// uses, so advancing it affects only epochs. Every process has its own instance, and the offset is recorded in the ledger's journal. At
 /// startup, the time resumes from the ledger's last block until the machine's clock, if it is ahead, has been stable for a minute.
 /// </summary>
-public sealed class NetworkClock : TimeProvider
+internal sealed class NetworkClock : TimeProvider
 {
     /// <summary>The service key under which the network's clock is registered as a <see cref="TimeProvider"/>.</summary>
     public const string ServiceKey = "walrus-network";

@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Time;
+namespace Walrus.Runtime.Operations.Time;
 
 /// <summary>
 /// A timer that runs on the network's time. It is rescheduled whenever the offset grows, and ignores jumps of the wall clock.

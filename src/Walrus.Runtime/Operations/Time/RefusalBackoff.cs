@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Time;
+namespace Walrus.Runtime.Operations.Time;
 
 /// <summary>
 /// Delays the retry of a step that the ledger has rejected. An aborted transaction produces a block, and a block wakes the sender, so a

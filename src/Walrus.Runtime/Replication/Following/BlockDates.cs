@@ -1,7 +1,7 @@
-using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Following;
 
 /// <summary>
 /// Delays another operator's block until this machine's clock has reached its timestamp. Otherwise, the orderer could expire any blob by

@@ -1,7 +1,8 @@
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
+using Walrus.Runtime.Replication.Ordering;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Following;
 
 /// <summary>
 /// Writes another operator's blocks to the journal and the replica. Each block is executed first, so that a source cannot put a block in

@@ -1,10 +1,12 @@
 using Walrus.Client.Http;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
-using Walrus.Grains.Contracts.Ledger;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Following;
 
 /// <summary>
 /// Sends transactions to another operator's orderer through a contact, or through a committee member if no contact works.

@@ -1,13 +1,16 @@
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Following;
 
 /// <summary>
 /// Copies a ledger that another operator orders into this process's journal. It replaces the orderer as the journal's writer and the

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Bookmarks;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Following;
 
 /// <summary>
 /// Decides when nodes may delete data if other operators order the ledger. The committee must have signed the block, and enough time must

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Following;
 
 /// <summary>The settings for following a ledger that another operator orders.</summary>
 /// <param name="Contacts">The gateways or nodes passed to <c>--ledger</c>.</param>

@@ -3,8 +3,9 @@ using Walrus.Core;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Following;
 
 /// <summary>Copies blocks from an untrusted member. It accepts only blocks that lead to a checkpoint of the current committee.</summary>
 internal sealed class SignedBlocks(LedgerReplica replica, LedgerFounding founding, FollowedBlocks writer)

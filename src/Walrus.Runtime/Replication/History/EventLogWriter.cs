@@ -5,7 +5,7 @@ using Walrus.Ledger.Events;
 using Walrus.Storage;
 using Walrus.Storage.Events;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.History;
 
 /// <summary>
 /// Appends each block's events to the event log, so that they remain available after the state machine discards them. If the log fails, the

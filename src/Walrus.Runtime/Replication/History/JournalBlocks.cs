@@ -3,13 +3,13 @@ using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.History;
 
 /// <summary>
 /// Finds blocks in a journal. A block's position is its height plus the number of clock changes before it. In a journal that began with a
 /// snapshot, the number of skipped blocks is subtracted.
 /// </summary>
-public static class JournalBlocks
+internal static class JournalBlocks
 {
     /// <summary>Returns the block at a height above 0, or null if the journal does not have it.</summary>
     public static async Task<Block?> FindAsync(ILedgerJournal journal, ulong height, CancellationToken cancellation = default)

@@ -1,12 +1,13 @@
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.History;
 
 /// <summary>Reads blocks of any age from the journal.</summary>
-public sealed class LedgerArchive(ILedgerJournal journal, LedgerReplica replica)
+internal sealed class LedgerArchive(ILedgerJournal journal, LedgerReplica replica)
 {
     private const int RangeBytes = 4 << 20;
 

@@ -1,12 +1,13 @@
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage;
 using Walrus.Storage.Events;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.History;
 
 /// <summary>Reads ledger events of any age. The newest events come from memory, and older ones from the event log.</summary>
-public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
+internal sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
 {
     private const int BytesMax = 4 << 20;
 
@@ -102,11 +103,11 @@ public sealed class LedgerHistory(LedgerReplica replica, ILedgerEventLog log)
 
 /// <summary>Thrown when this process never had the requested events, or has deleted them.</summary>
 /// <param name="first">The position of the oldest stored event.</param>
-public sealed class EventsNotKeptException(ulong first) : Exception($"Events before position {first} are not kept here.")
+internal sealed class EventsNotKeptException(ulong first) : Exception($"Events before position {first} are not kept here.")
 {
     /// <summary>The position of the oldest stored event.</summary>
     public ulong First { get; } = first;
 }
 
 /// <summary>Thrown when stored events cannot currently be read.</summary>
-public sealed class EventsUnreadableException(Exception inner) : Exception("Older events cannot be read here.", inner);
+internal sealed class EventsUnreadableException(Exception inner) : Exception("Older events cannot be read here.", inner);

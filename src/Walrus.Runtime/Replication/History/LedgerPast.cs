@@ -3,11 +3,12 @@ using Walrus.Core.Bcs;
 using Walrus.Ledger;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Stores;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.History;
 
 /// <summary>
 /// Reconstructs the ledger's state at a past block by replaying blocks from the nearest snapshot or the genesis. To limit the cost, it
@@ -15,7 +16,7 @@ namespace Walrus.Grains.Ledger;
 /// </summary>
 /// <param name="journal">The journal to read blocks from.</param>
 /// <param name="snapshots">The stored snapshots, or null if there are none.</param>
-public sealed class LedgerPast(
+internal sealed class LedgerPast(
     LedgerFounding founding, ILedgerJournal journal, LedgerReplica replica, ILedgerSnapshots? snapshots = null) : IDisposable
 {
     /// <summary>The maximum number of blocks to replay.</summary>
@@ -124,4 +125,4 @@ public sealed class LedgerPast(
 }
 
 /// <summary>Thrown when the ledger's state at a past height cannot be reconstructed.</summary>
-public sealed class LedgerPastException(string message) : Exception(message);
+internal sealed class LedgerPastException(string message) : Exception(message);

@@ -1,7 +1,7 @@
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.History;
 
 /// <summary>Controls when a process with an in-memory ledger takes snapshots. It also takes one at shutdown.</summary>
-public sealed record LedgerSnapshotOptions
+internal sealed record LedgerSnapshotOptions
 {
     /// <summary>The number of blocks between snapshots.</summary>
     public long Blocks { get; init; } = 10_000;

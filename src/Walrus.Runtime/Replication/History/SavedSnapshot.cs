@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 using Walrus.Ledger.Snapshots;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.History;
 
 /// <summary>A snapshot in one of this process's folders.</summary>
 internal sealed record SavedSnapshot(ILedgerSnapshots Folder, long Position)

@@ -1,17 +1,19 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using Walrus.Core;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Snapshots;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Joining;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.History;
 
 /// <summary>
 /// Writes a snapshot once an epoch, and more often if the state is in memory. The write runs on another thread and does not delay blocks.

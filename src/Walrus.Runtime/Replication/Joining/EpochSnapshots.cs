@@ -6,10 +6,11 @@ using Walrus.Core.Hashing;
 using Walrus.Core.Messages;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Snapshots;
+using Walrus.Runtime.Replication.History;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Joining;
 
 /// <summary>Where a process keeps the snapshots that it offers to new operators.</summary>
 /// <param name="States">The state after each block that changes the epoch.</param>

@@ -4,12 +4,13 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Snapshots;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Joining;
 
 /// <summary>Once an epoch, hashes the snapshot that this process took and gathers the committee's signatures for it.</summary>
 internal sealed class SnapshotCertifier : BackgroundService

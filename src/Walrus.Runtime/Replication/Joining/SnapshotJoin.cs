@@ -5,16 +5,16 @@ using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Hashing;
 using Walrus.Core.Messages;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
+using Walrus.Runtime.Consensus;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Joining;
 
 /// <summary>
 /// Initializes a new operator's ledger from a snapshot that the committee has signed, trusting only the genesis. It writes everything that

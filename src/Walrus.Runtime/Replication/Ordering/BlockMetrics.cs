@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Walrus.Client.Watching;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Ordering;
 
 /// <summary>Measures how long this process's orderer takes to produce blocks.</summary>
 internal sealed class BlockMetrics(IMeterFactory meters)

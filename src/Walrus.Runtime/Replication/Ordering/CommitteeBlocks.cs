@@ -1,9 +1,11 @@
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Ordering;
 
 /// <summary>
 /// The block source for blocks that the committee decides. The consensus loop takes this operator's transactions from the process's pool.

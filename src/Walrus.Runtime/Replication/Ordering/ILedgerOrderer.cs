@@ -1,10 +1,10 @@
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Ordering;
 
 /// <summary>The ledger's orderer, which is either a grain in this cluster or another cluster.</summary>
-public interface ILedgerOrderer
+internal interface ILedgerOrderer
 {
     /// <summary>The orderer's host when it last responded, for use in messages, or null if it is unknown.</summary>
     string? Host => null;
@@ -24,7 +24,7 @@ public interface ILedgerOrderer
 }
 
 /// <summary>Submits transactions to the orderer grain in this cluster.</summary>
-public sealed class ClusterOrderer(IGrainFactory grains, NetworkClock clock) : ILedgerOrderer
+internal sealed class ClusterOrderer(IGrainFactory grains, NetworkClock clock) : ILedgerOrderer
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 

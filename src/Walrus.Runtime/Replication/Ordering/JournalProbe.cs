@@ -1,6 +1,6 @@
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Ordering;
 
 /// <summary>
 /// Checks whether this process can reach the journal. If it cannot, it must promptly leave ordering to another process, because Orleans may

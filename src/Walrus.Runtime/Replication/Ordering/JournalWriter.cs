@@ -3,9 +3,10 @@ using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Journals;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Ordering;
 
 /// <summary>
 /// The single writer of an operator's journal, regardless of who orders the ledger. While the writer leads the replica, the replica stops

@@ -1,11 +1,13 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Core;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Ordering;
 
 /// <summary>Turns this operator's transactions into blocks for its <see cref="JournalWriter"/>.</summary>
 internal interface IBlockSource

@@ -1,7 +1,7 @@
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Ordering;
 
 /// <summary>The limits of the ledger's orderer.</summary>
-public sealed record LedgerSequencerOptions
+internal sealed record LedgerSequencerOptions
 {
     /// <summary>
     /// The maximum number of transactions waiting to be ordered. Further submissions are rejected with RESOURCE_EXHAUSTED.

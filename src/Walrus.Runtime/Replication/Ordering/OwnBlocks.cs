@@ -1,14 +1,16 @@
 using System.Threading.Channels;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Ordering;
 
 /// <summary>
 /// The block source of a sole orderer. A single loop builds blocks from the pool, and one sync covers all waiting transactions. Senders get

@@ -1,9 +1,9 @@
-using Walrus.Consensus;
-using Walrus.Grains.Contracts.Ledger;
+using Walrus.Consensus.Committees;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Pool;
 
 /// <summary>One account's transactions in the pool, one for each nonce.</summary>
 internal sealed class AccountQueue

@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Pool;
 
 /// <summary>
 /// Rejects a payment for a blob if it was planned without knowledge of the same account's previous payment for that blob. A gateway that

@@ -1,7 +1,7 @@
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Fees;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Pool;
 
 /// <summary>Determines the order in which a pool's transactions are put in blocks and evicted (consensus 12).</summary>
 internal static class PoolOrder

@@ -1,7 +1,7 @@
 using System.Threading.Channels;
-using Walrus.Grains.Contracts.Ledger;
+using Walrus.Runtime.Contracts;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Pool;
 
 /// <summary>
 /// Validates submissions before they are ordered, with one worker per processor. Each worker yields to the thread pool after a few

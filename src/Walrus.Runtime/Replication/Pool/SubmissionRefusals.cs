@@ -1,9 +1,9 @@
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Pool;
 
 /// <summary>
 /// Rejection reasons that come from the orderer rather than the ledger. The transaction is not in any block, and may be resent later.
 /// </summary>
-public static class SubmissionRefusals
+internal static class SubmissionRefusals
 {
     /// <summary>Too many transactions are waiting to be ordered.</summary>
     public const string ResourceExhausted = "RESOURCE_EXHAUSTED";

@@ -1,14 +1,16 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Pool;
 
 /// <summary>
 /// Holds the transactions that are waiting for a block (consensus 12). These are this operator's own transactions, whose senders wait for a

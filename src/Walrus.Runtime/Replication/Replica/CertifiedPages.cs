@@ -1,7 +1,7 @@
 using Walrus.Ledger;
 using Walrus.Ledger.Queries;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 internal static class CertifiedPages
 {

@@ -2,17 +2,17 @@ using System.Collections.Immutable;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Health;
 using Walrus.Ledger;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <summary>
 /// Provides snapshots of the local replica's committees to clients and nodes. They are refreshed when the epoch or a member's profile
 /// changes.
 /// </summary>
-public sealed class CommitteeDirectory(LedgerReplica replica)
+internal sealed class CommitteeDirectory(LedgerReplica replica)
 {
     // This limit is needed because anybody can register nodes.
     private const int MaxFormerMembers = 64;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <summary>The failure, if any, that currently stalls one part of the ledger.</summary>
 /// <param name="part">The name of the part, worded as the subject of a sentence.</param>

@@ -1,12 +1,13 @@
 using Walrus.Core.Bcs;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.State;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <summary>Executes journal entries in order. Not thread-safe.</summary>
 internal sealed class LedgerFollower(LedgerFounding founding, NetworkClock clock, ExecutedHeaders headers)

@@ -1,13 +1,12 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Watching;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Fees;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <summary>Publishes this process's view of the ledger as metrics. The gauges read the replica only when they are collected.</summary>
 internal sealed class LedgerGauges(IMeterFactory meters, LedgerReplica replica, NetworkClock clock) : IHostedService

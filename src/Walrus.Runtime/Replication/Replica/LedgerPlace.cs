@@ -1,7 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blocks;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <summary>A replica's position in the ledger.</summary>
 /// <param name="Position">The number of journal entries that the replica has applied.</param>

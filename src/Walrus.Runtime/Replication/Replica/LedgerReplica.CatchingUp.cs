@@ -1,10 +1,12 @@
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Following;
+using Walrus.Runtime.Replication.Joining;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <content>Catching up with the journal and, if another operator orders the ledger, with that operator.</content>
-public sealed partial class LedgerReplica
+internal sealed partial class LedgerReplica
 {
     // Other users' transactions can make a block slow to execute, which must not cause an upload to fail.
     private static readonly TimeSpan BusyLimit = TimeSpan.FromSeconds(15);

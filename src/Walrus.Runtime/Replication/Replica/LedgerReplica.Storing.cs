@@ -1,12 +1,14 @@
 using System.Runtime.ExceptionServices;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Stores;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.State;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <content>Loading and saving the state, and stopping when it fails.</content>
-public sealed partial class LedgerReplica
+internal sealed partial class LedgerReplica
 {
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isFromStore;

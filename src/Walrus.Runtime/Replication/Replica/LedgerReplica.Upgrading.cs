@@ -1,9 +1,9 @@
 using Walrus.Ledger.Errors;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <content>Stopping at a block that only a later release can execute (control plane 8.5).</content>
-public sealed partial class LedgerReplica
+internal sealed partial class LedgerReplica
 {
     private volatile UpgradeRequiredException? _upgrade;
 

@@ -2,25 +2,29 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Stores;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Joining;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.State;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <summary>
 /// This process's copy of the ledger. It follows the journal, re-executes every block, and serves all reads. If the orderer runs in this
 /// process, it builds its blocks on this copy and commits them once they are durable (<see cref="JournalWriter"/>). Queries run under a
 /// lock, so they must be short and must copy the data that they return.
 /// </summary>
-public sealed partial class LedgerReplica : BackgroundService
+internal sealed partial class LedgerReplica : BackgroundService
 {
     private static readonly TimeSpan PauseWhenUnreachable = TimeSpan.FromSeconds(1);
 

@@ -3,7 +3,7 @@ using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Events;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <summary>
 /// Tells the grain drivers when to wake their grains. Every store adds two blocks, and waking all grains for each block would slow the

@@ -1,12 +1,11 @@
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Committees;
 
-namespace Walrus.Grains.Epochs;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <summary>Selects the committee to read a blob from during and after shard transfers.</summary>
-public sealed class ReadingCommittees(LedgerReplica replica, CommitteeDirectory committees)
+internal sealed class ReadingCommittees(LedgerReplica replica, CommitteeDirectory committees)
 {
     /// <summary>
     /// Returns the committee to read a blob from. For a blob that the previous committee certified, that committee is used until a quorum

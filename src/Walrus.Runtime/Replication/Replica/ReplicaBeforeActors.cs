@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Runtime.Replication.Following;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.Replica;
 
 /// <summary>
 /// Makes a process catch up with the ledger before it hosts actors. Other silos place actors on a silo as soon as it is active, and those

@@ -1,6 +1,6 @@
 using Walrus.Ledger.Stores;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.State;
 
 /// <summary>The folder where a process stores its ledger's state. Failures are thrown as <see cref="StateStoreException"/>.</summary>
 internal interface IStateFolder

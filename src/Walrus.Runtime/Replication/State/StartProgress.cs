@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.State;
 
 /// <summary>Logs the progress of a state rebuild or a slow startup. It logs warnings, so that they appear on the console.</summary>
 internal sealed partial class StartProgress(ILogger logger, TimeProvider time)

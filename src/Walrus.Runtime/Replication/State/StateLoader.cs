@@ -6,12 +6,13 @@ using Walrus.Ledger;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Snapshots;
 using Walrus.Ledger.Stores;
+using Walrus.Runtime.Replication.History;
 using Walrus.Storage;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.State;
 
 /// <summary>
 /// Finds the state to start from, which is the store or else the newest intact snapshot that matches the journal. Unusable snapshots are

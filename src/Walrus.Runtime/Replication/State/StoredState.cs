@@ -1,12 +1,14 @@
 using Walrus.Core.Bcs;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Snapshots;
 using Walrus.Ledger.Stores;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Ledger;
+namespace Walrus.Runtime.Replication.State;
 
 /// <summary>
 /// The replica's state on disk. Each block is written to the store once it is in the journal. The store is saved periodically, with a

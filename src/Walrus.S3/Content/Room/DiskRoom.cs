@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content.Room;

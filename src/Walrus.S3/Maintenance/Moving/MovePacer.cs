@@ -1,4 +1,4 @@
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Content;
 
 namespace Walrus.S3.Maintenance.Moving;

@@ -1,6 +1,6 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.S3.Maintenance.Moving;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Moving;

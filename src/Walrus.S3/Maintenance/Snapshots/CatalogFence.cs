@@ -1,6 +1,6 @@
 using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Maintenance.Snapshots;

@@ -1,10 +1,10 @@
 using System.Threading.RateLimiting;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.S3.Maintenance.Snapshots;
 

@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 

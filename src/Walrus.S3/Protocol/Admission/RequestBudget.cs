@@ -1,7 +1,7 @@
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Walrus.Http;
+using Walrus.Runtime.Http;
 using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol.Admission;

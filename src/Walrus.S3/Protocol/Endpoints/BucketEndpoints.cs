@@ -1,7 +1,7 @@
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.S3;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;

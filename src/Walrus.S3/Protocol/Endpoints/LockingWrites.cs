@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;

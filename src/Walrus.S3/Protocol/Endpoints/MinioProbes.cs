@@ -1,4 +1,4 @@
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Protocol.Requests;
 

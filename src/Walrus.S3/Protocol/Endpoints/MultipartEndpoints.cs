@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using Walrus.Client.Reading;
 using Walrus.Client.S3;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;

@@ -1,8 +1,8 @@
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
-using Walrus.Grains.Health;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;

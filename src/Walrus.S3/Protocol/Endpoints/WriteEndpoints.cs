@@ -1,6 +1,6 @@
 using System.Xml.Linq;
 using Walrus.Client.Reading;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;

@@ -5,7 +5,7 @@ using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;

@@ -4,9 +4,10 @@ using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
+using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Log;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>
 /// A sliver store in Azure Blob Storage. Entries that arrive together become one <see cref="Bundle"/>, which is durable when the put

@@ -1,9 +1,10 @@
 using System.Globalization;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Log;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>The location of a sliver, or of the metadata, within its bundle.</summary>
 internal readonly record struct BundlePart(uint Slot, int Offset, int Length, uint Checksum);

@@ -1,7 +1,9 @@
+using Azure;
 using System.Runtime.ExceptionServices;
 using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>
 /// Frees the space of deleted entries, one page at a time, by deleting empty bundles and rewriting bundles with holes. It skips a blob for
@@ -93,7 +95,7 @@ internal sealed class BundleCleaner(GarbageCheck check, BundleIndex index, Index
             {
                 await work(item, token);
             }
-            catch (Azure.RequestFailedException ex) when (AzureErrors.IsConditionNotMet(ex))
+            catch (RequestFailedException ex) when (AzureErrors.IsConditionNotMet(ex))
             {
                 refusal = ExceptionDispatchInfo.Capture(ex);
             }

@@ -2,8 +2,9 @@ using Azure;
 using Azure.Storage;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
+using Walrus.Storage.Slivers;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>A byte range of a bundle, and the buffer to read it into.</summary>
 internal sealed class RangeRead(int offset, Memory<byte> target)

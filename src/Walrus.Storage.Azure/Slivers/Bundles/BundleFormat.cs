@@ -1,8 +1,9 @@
 using System.Text;
 using Walrus.Core.Bcs;
+using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Log;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>A sliver or metadata to be written to a bundle.</summary>
 internal readonly record struct NewPart(uint Slot, ReadOnlyMemory<byte> Bytes);

@@ -3,9 +3,10 @@ using System.Security.Cryptography;
 using System.Text;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Index;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>
 /// The local cache of a store's contents in Azure. After a crash, it reverts to an earlier consistent state. It is thread-safe. After a

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>The state of reading one entry. The caller that takes <see cref="Bytes"/> must dispose the buffer.</summary>
 internal sealed class EntryRead(EntryKey key)

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>Uploads bundles and adds them to the index. Uploads run concurrently, unless they have an entry in common.</summary>
 internal sealed class BundleWriter(BundleContainer container, BundleIndex index)

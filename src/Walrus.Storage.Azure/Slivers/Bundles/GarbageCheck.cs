@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Walrus.Storage.Slivers;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>
 /// Checks that a bundle is garbage before deleting it, because the index may be wrong. All deletions from the container go through this

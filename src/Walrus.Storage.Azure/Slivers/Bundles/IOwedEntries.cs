@@ -1,6 +1,6 @@
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>
 /// The entries that the ledger requires a node to hold. A store checks this before freeing space, because its index may be wrong.

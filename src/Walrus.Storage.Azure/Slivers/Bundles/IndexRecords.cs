@@ -1,7 +1,8 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Storage.Slivers;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>The index record of one blob. No slot occurs twice.</summary>
 /// <param name="End">The blob's recorded end epoch, or 0 if it has none.</param>

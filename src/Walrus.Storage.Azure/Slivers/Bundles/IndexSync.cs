@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using Azure;
 using Azure.Storage.Blobs.Models;
+using Walrus.Storage.Slivers;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>
 /// Keeps the index consistent with the container, using the <see cref="StoreStamp"/>. If the index has the current stamp, only the newest

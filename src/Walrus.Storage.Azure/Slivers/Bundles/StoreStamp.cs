@@ -1,7 +1,7 @@
 using Walrus.Core.Bcs;
 using Walrus.Storage.Slivers.Log;
 
-namespace Walrus.Storage.Slivers.Bundles;
+namespace Walrus.Storage.Azure.Slivers.Bundles;
 
 /// <summary>
 /// The contents of a store's identity blob. The stamp changes whenever the store is opened and before any bundle is deleted, so an index

@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json;
+using Walrus.Cli;
 using Walrus.Cli.Output;
 
-namespace Walrus.Cli.Tests.Support;
+namespace Walrus.Network.Support.Cli.Support;
 
 /// <summary>The result of running a command line in this process.</summary>
 public sealed record CliRun(int ExitCode, string Out, string Error)

@@ -1,11 +1,11 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
 using Walrus.Client.StorageNodes;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Support;
+namespace Walrus.Network.Support.Cli.Support;
 
 /// <summary>A complete network for testing commands that need one. It is started by the first test that uses it.</summary>
 public sealed class LiveNetwork : IAsyncDisposable

@@ -1,6 +1,6 @@
 using Walrus.Support.Vectors;
 
-namespace Walrus.Cli.Tests.Support;
+namespace Walrus.Network.Support.Cli.Support;
 
 /// <summary>The test vectors that are small enough to encode quickly.</summary>
 internal static class SmallVectors

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using Walrus.Client.Http;
 
-namespace Walrus.Cli.Tests.Support;
+namespace Walrus.Network.Support.Cli.Support;
 
 /// <summary>An in-memory gateway that returns the responses that the test configured. Responses to HEAD requests have no body.</summary>
 internal sealed class TestGateway : HttpMessageHandler

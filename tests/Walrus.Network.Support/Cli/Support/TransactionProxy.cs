@@ -1,6 +1,6 @@
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Cli.Tests.Support;
+namespace Walrus.Network.Support.Cli.Support;
 
 /// <summary>Stands between a command and its gateway, and lets a test decide what happens to each transaction.</summary>
 internal sealed class TransactionProxy(HttpMessageHandler gateway, TransactionProxy.Rule rule) : DelegatingHandler(gateway)

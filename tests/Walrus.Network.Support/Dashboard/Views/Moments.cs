@@ -6,7 +6,7 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Support.Dashboard.Views;
 
 /// <summary>Creates network snapshots from a test ledger with a manual clock.</summary>
 internal static class Moments

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 
-namespace Walrus.Gateway.Tests.Authentication;
+namespace Walrus.Network.Support.Gateway.Authentication;
 
 /// <summary>Creates valid and invalid tokens.</summary>
 internal static class TestToken

@@ -7,9 +7,9 @@ using System.Text.Json.Nodes;
 using Json.Schema;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Walrus.OpenApi;
+using Walrus.Runtime.Http.OpenApi;
 
-namespace Walrus.Gateway.Tests.Documents;
+namespace Walrus.Network.Support.Gateway.Documents;
 
 /// <summary>Validates responses against an OpenAPI document, and tracks which of the documented responses have been seen.</summary>
 internal sealed class ApiContract(JsonNode document)

@@ -1,4 +1,4 @@
-namespace Walrus.Gateway.Tests.Documents;
+namespace Walrus.Network.Support.Gateway.Documents;
 
 /// <summary>Validates every response against the OpenAPI document, in addition to the test's own assertions.</summary>
 internal sealed class ContractHandler(HttpMessageHandler inner, ApiContract contract) : DelegatingHandler(inner)

@@ -3,13 +3,14 @@ using System.Net.Http.Headers;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Ledger;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Gateway.Tests.LedgerApi;
+namespace Walrus.Network.Support.Gateway.LedgerApi;
 
 /// <summary>A new funded account on the shared network, with helpers for calling the ledger API.</summary>
 internal sealed class LedgerSession

@@ -2,7 +2,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Support.Gateway.Publishing;
 
 /// <summary>A quilt that was stored through the gateway.</summary>
 /// <param name="Id">The quilt's blob id.</param>

@@ -7,22 +7,25 @@ using Walrus.Client.Work;
 using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Parameters;
+using Walrus.Gateway;
 using Walrus.Gateway.Batching;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Resuming;
 using Walrus.Grains.Blobs;
-using Walrus.Grains.Contracts.Blobs;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
-using Walrus.Http;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Http;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Spooling;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Support.Gateway.Publishing;
 
 /// <summary>A publisher on a test network, with hooks that let a test intercept each step of an upload.</summary>
 internal sealed class TestPublisher : ILedgerOrderer
@@ -44,7 +47,7 @@ internal sealed class TestPublisher : ILedgerOrderer
         Account = services.GetRequiredService<GatewayOptions>().Account;
         WatchedConnector way =
             new(services.GetRequiredService<IStorageNodeConnector>(), look ?? (static _ => Task.FromResult<HttpResponseMessage?>(null)));
-        StorageNodeClients clients = new(way, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System);
+        StorageNodeClients clients = new(way, new RedStuffParameters(network.LedgerGenesis.Shards), TimeProvider.System);
         BlobUploader uploader = new(
             clients,
             new MemoryBudget(64 << 20, TimeProvider.System),
@@ -137,7 +140,7 @@ internal sealed class TestPublisher : ILedgerOrderer
 
     public ulong Balance => _network.Ledger.Read(machine => machine.FindAccount(Account.Address)!.Balance);
 
-    public Task<Gateway.Publishing.PublishOutcome> StoreAsync(
+    public Task<Walrus.Gateway.Publishing.PublishOutcome> StoreAsync(
         byte[] bytes, uint epochs = 5, bool permanent = false, bool reuse = false,
         Arrival? arrival = null, CancellationToken? client = null, string? key = null)
     {

@@ -2,7 +2,7 @@ using System.Net;
 using Walrus.Client.Http;
 using Walrus.Client.StorageNodes;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Support.Gateway.Publishing;
 
 /// <summary>
 /// A connector that intercepts every request to the storage nodes. If the callback returns a response, it replaces the node's.

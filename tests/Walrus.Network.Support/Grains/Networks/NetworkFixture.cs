@@ -1,6 +1,6 @@
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Network.Support.Grains.Networks;
 
 /// <summary>Ten nodes on four silos, shared by the tests that leave the network as they found it.</summary>
 public sealed class NetworkFixture : IAsyncLifetime

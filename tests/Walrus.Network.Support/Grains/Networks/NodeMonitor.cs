@@ -6,12 +6,14 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
+using Walrus.Node.Healing;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Network.Support.Grains.Networks;
 
 /// <summary>Helpers that inspect the stored data and the responses of individual nodes.</summary>
 internal static class NodeMonitor

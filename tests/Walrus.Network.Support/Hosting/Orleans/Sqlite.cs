@@ -1,6 +1,6 @@
 using Microsoft.Data.Sqlite;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Support.Hosting.Orleans;
 
 /// <summary>Runs SQL statements against SQLite files.</summary>
 internal static class Sqlite

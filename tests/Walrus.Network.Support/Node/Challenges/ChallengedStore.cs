@@ -4,12 +4,13 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Challenges;
+using Walrus.Node.Challenges;
 using Walrus.Storage;
 using Walrus.Storage.Slivers;
+using Walrus.Support.Blobs;
 using Walrus.Support.Vectors;
 
-namespace Walrus.Node.Tests.Challenges;
+namespace Walrus.Network.Support.Node.Challenges;
 
 /// <summary>A store that holds all slivers of the challenged blobs, encoded in the same way as a real upload.</summary>
 internal sealed class ChallengedStore : IAsyncDisposable

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes;
-using Walrus.Hosting.Nodes;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Tests;
+namespace Walrus.Network.Support.Node.Support;
 
 /// <summary>A compact or balanced blob that a test has stored through a gateway.</summary>
 internal sealed record CompactBlob(BlobId Id, byte[] Content)

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Hosting.Transport;
 
-namespace Walrus.Node.Tests.Support;
+namespace Walrus.Network.Support.Node.Support;
 
 /// <summary>Runs the server's own transport on free loopback ports, so that tests call the nodes over real HTTP.</summary>
 internal sealed class ListeningNodes : INodeTransport, IDisposable

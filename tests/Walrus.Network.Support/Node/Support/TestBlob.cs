@@ -6,8 +6,9 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
+using Walrus.Support.Blobs;
 
-namespace Walrus.Node.Tests.Support;
+namespace Walrus.Network.Support.Node.Support;
 
 /// <summary>An encoded blob with all its slivers, ready to be uploaded.</summary>
 internal sealed class TestBlob

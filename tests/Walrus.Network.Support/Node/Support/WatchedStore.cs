@@ -2,7 +2,7 @@ using System.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Tests.Support;
+namespace Walrus.Network.Support.Node.Support;
 
 /// <summary>Wraps a node's store, and runs a callback before payload reads and writes so that a test can fail or delay them.</summary>
 internal class WatchedStore(ISliverStore inner) : ISliverStore

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Network.Support.Runtime.Replication;
 
 /// <summary>Captures the warnings that a replica logs.</summary>
 internal sealed class Warnings : ILogger<LedgerReplica>

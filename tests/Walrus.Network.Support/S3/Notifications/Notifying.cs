@@ -1,11 +1,12 @@
 using Walrus.Client.S3;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Notifications;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Notifications;
+namespace Walrus.Network.Support.S3.Notifications;
 
 /// <summary>Shared helpers for the tests of event notifications.</summary>
 internal static class Notifying
@@ -23,7 +24,7 @@ internal static class Notifying
             Nodes = 4,
             Shards = 10,
             Epoch = TimeSpan.FromDays(30),
-            S3 = new() { Webhooks = [new Webhook("inbox", inbox.Url, "token=")], Notifications = change?.Invoke(limits) ?? limits },
+            S3Settings = new() { Webhooks = [new Webhook("inbox", inbox.Url, "token=")], Notifications = change?.Invoke(limits) ?? limits },
             S3Connection = database == Database.Postgres ? await networks.Postgres.CreateDatabaseAsync(networks.NewName()) : null,
         });
     }

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Accounts;
+namespace Walrus.Network.Tests.Cli.Accounts;
 
 public sealed class GenerateWalletCommandTests(LiveNetwork network) : IDisposable
 {

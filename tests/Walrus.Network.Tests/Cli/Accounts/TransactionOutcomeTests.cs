@@ -1,11 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Accounts;
+namespace Walrus.Network.Tests.Cli.Accounts;
 
 /// <summary>Tests that each command is one transaction, and says only what it knows of its outcome.</summary>
 public sealed class TransactionOutcomeTests(LiveNetwork network)

@@ -1,7 +1,7 @@
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.Http;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Accounts;
+namespace Walrus.Network.Tests.Cli.Accounts;
 
 /// <summary>Tests the commands that show, receive and send an account's WAL.</summary>
 public sealed class WalCommandTests(LiveNetwork network) : IDisposable

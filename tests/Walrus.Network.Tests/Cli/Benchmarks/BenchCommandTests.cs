@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Benchmarks;
+namespace Walrus.Network.Tests.Cli.Benchmarks;
 
 [Scenario]
 public sealed class BenchCommandTests

@@ -1,7 +1,7 @@
 using Walrus.Cli.Benchmarks;
 using Walrus.Core.Parameters;
 
-namespace Walrus.Cli.Tests.Benchmarks;
+namespace Walrus.Network.Tests.Cli.Benchmarks;
 
 public sealed class EncodingCostTests
 {

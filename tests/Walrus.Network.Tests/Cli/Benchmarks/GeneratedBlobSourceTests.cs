@@ -1,7 +1,7 @@
 using CsCheck;
 using Walrus.Cli.Benchmarks;
 
-namespace Walrus.Cli.Tests.Benchmarks;
+namespace Walrus.Network.Tests.Cli.Benchmarks;
 
 public sealed class GeneratedBlobSourceTests
 {

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Walrus.Cli.Benchmarks;
 using Walrus.Cli.Output;
 
-namespace Walrus.Cli.Tests.Benchmarks;
+namespace Walrus.Network.Tests.Cli.Benchmarks;
 
 public sealed class GoalTests
 {

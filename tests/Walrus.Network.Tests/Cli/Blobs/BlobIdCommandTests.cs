@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.IO.Pipes;
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Support.Vectors;
 
-namespace Walrus.Cli.Tests.Blobs;
+namespace Walrus.Network.Tests.Cli.Blobs;
 
 public sealed class BlobIdCommandTests
 {

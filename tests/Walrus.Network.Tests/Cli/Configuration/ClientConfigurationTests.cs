@@ -1,6 +1,7 @@
+using Walrus.Cli;
 using Walrus.Cli.Configuration;
 
-namespace Walrus.Cli.Tests.Configuration;
+namespace Walrus.Network.Tests.Cli.Configuration;
 
 public sealed class ClientConfigurationTests : IDisposable
 {

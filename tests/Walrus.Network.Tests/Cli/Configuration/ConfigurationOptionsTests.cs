@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Configuration;
+namespace Walrus.Network.Tests.Cli.Configuration;
 
 /// <summary>Tests the official CLI's global options, which every subcommand accepts.</summary>
 public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable

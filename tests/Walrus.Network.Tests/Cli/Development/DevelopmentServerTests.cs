@@ -1,7 +1,8 @@
+using Walrus.Cli;
 using Walrus.Cli.Development;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Development;
+namespace Walrus.Network.Tests.Cli.Development;
 
 public sealed class DevelopmentServerTests : IDisposable
 {

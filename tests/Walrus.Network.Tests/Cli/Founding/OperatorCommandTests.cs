@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Walrus.Cli.Tests.Support;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -9,8 +8,9 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Founding;
+namespace Walrus.Network.Tests.Cli.Founding;
 
 public sealed class OperatorCommandTests : IDisposable
 {

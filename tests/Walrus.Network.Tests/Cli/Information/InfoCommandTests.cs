@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Information;
+namespace Walrus.Network.Tests.Cli.Information;
 
 public sealed class InfoCommandTests(LiveNetwork network)
 {

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Information;
+namespace Walrus.Network.Tests.Cli.Information;
 
 /// <summary>Tests the commands that query the storage nodes directly.</summary>
 public sealed class NodeQuestionTests(LiveNetwork network) : IDisposable

@@ -1,8 +1,9 @@
+using Walrus.Cli;
 using Walrus.Cli.Network;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Errors;
 
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Network.Tests.Cli.Network;
 
 public sealed class LedgerFailureTests
 {

@@ -1,4 +1,4 @@
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Network.Tests.Cli.Network;
 
 /// <summary>Modifies or drops a gateway's responses after the gateway has processed the request.</summary>
 internal sealed class Meddler(HttpMessageHandler gateway, Func<HttpRequestMessage, byte[], byte[]> change) : DelegatingHandler(gateway)

@@ -1,6 +1,7 @@
+using Walrus.Cli;
 using Walrus.Cli.Network;
 
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Network.Tests.Cli.Network;
 
 public sealed class NetworkFailureTests
 {

@@ -1,9 +1,9 @@
 using System.Runtime.Versioning;
 using Walrus.Cli.Slivers;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.Http;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Network.Tests.Cli.Network;
 
 public sealed class ReadCommandTests
 {

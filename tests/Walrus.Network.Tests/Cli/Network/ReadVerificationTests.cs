@@ -1,10 +1,10 @@
 using System.Net;
 using Walrus.Cli.Network;
-using Walrus.Cli.Tests.Support;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Network.Tests.Cli.Network;
 
 /// <summary>Tests whole reads through proxies that change blobs or refuse requests.</summary>
 public sealed class ReadVerificationTests(LiveNetwork live) : IDisposable

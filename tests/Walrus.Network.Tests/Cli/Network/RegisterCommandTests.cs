@@ -1,7 +1,7 @@
 using System.Text;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Network.Tests.Cli.Network;
 
 public sealed class RegisterCommandTests
 {

@@ -1,10 +1,11 @@
 using System.Net;
+using Walrus.Cli;
 using Walrus.Cli.Network;
 using Walrus.Client.Http;
 using Walrus.Client.Storing;
 using Walrus.Ledger.Errors;
 
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Network.Tests.Cli.Network;
 
 public sealed class StoreRefusalTests
 {

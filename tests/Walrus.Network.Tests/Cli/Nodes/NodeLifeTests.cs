@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Nodes;
+namespace Walrus.Network.Tests.Cli.Nodes;
 
 /// <summary>Tests the commands that manage a storage node's lifecycle on the ledger.</summary>
 public sealed class NodeLifeTests(LiveNetwork network) : IDisposable

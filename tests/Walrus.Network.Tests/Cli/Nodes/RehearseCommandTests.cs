@@ -1,7 +1,7 @@
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.Http;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Nodes;
+namespace Walrus.Network.Tests.Cli.Nodes;
 
 public sealed class RehearseCommandTests
 {

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Objects;
+namespace Walrus.Network.Tests.Cli.Objects;
 
 /// <summary>Tests the commands with which an owner manages stored blobs.</summary>
 public sealed class OwnedBlobTests(LiveNetwork network) : IDisposable

@@ -1,6 +1,6 @@
 using Walrus.Cli.Output;
 
-namespace Walrus.Cli.Tests.Output;
+namespace Walrus.Network.Tests.Cli.Output;
 
 public sealed class FieldReportTests
 {

@@ -1,7 +1,7 @@
 using Walrus.Client.Text;
 using Walrus.Dashboard.Views;
 
-namespace Walrus.Cli.Tests.Output;
+namespace Walrus.Network.Tests.Cli.Output;
 
 public sealed class HumanTextTests
 {

@@ -1,7 +1,9 @@
+using Walrus.Cli;
 using Walrus.Cli.Output;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Tests.Cli.Support;
 
-namespace Walrus.Cli.Tests.Output;
+namespace Walrus.Network.Tests.Cli.Output;
 
 public sealed class ProgressLineTests
 {

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Walrus.Cli.Tests.Network;
-using Walrus.Cli.Tests.Support;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Tests.Cli.Network;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Publishing;
+namespace Walrus.Network.Tests.Cli.Publishing;
 
 public sealed class CollectionStatusTests(LiveNetwork live)
 {

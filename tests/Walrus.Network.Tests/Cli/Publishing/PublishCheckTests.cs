@@ -1,8 +1,8 @@
 using System.Text;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Support.Vectors;
 
-namespace Walrus.Cli.Tests.Publishing;
+namespace Walrus.Network.Tests.Cli.Publishing;
 
 /// <summary>
 /// Runs the publishing vectors, which the TypeScript client also runs. Some contain file names that are valid only on Linux.

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Publishing;
+namespace Walrus.Network.Tests.Cli.Publishing;
 
 public sealed partial class PublishTests
 {

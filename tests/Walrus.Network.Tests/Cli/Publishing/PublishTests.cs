@@ -2,14 +2,14 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Walrus.Cli.Tests.Network;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.Collections;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Tests.Cli.Network;
 using Walrus.Sdk;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Publishing;
+namespace Walrus.Network.Tests.Cli.Publishing;
 
 /// <summary>Tests publishing on a network whose maximum blob size is about 1 MB, so that a few megabytes produce several packs.</summary>
 public sealed partial class PublishTests(LiveNetwork live) : IDisposable

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Quilts;
+namespace Walrus.Network.Tests.Cli.Quilts;
 
 public sealed class QuiltCommandTests(LiveNetwork network) : IDisposable
 {

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Scripting;
+namespace Walrus.Network.Tests.Cli.Scripting;
 
 public sealed class JsonCommandTests(LiveNetwork network) : IDisposable
 {

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using CsCheck;
-using Walrus.Cli.Tests.Support;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Slivers;
+namespace Walrus.Network.Tests.Cli.Slivers;
 
 public sealed class DecodeCommandTests
 {

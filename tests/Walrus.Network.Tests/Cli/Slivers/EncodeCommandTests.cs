@@ -1,12 +1,12 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Cli.Slivers;
-using Walrus.Cli.Tests.Support;
 using Walrus.Core.Encoding;
 using Walrus.Core.Parameters;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Support.Vectors;
 
-namespace Walrus.Cli.Tests.Slivers;
+namespace Walrus.Network.Tests.Cli.Slivers;
 
 public sealed class EncodeCommandTests
 {

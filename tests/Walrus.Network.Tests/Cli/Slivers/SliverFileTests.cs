@@ -1,6 +1,6 @@
 using Walrus.Cli.Slivers;
 
-namespace Walrus.Cli.Tests.Slivers;
+namespace Walrus.Network.Tests.Cli.Slivers;
 
 public sealed class SliverFileTests
 {

@@ -3,11 +3,12 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Win32.SafeHandles;
+using Walrus.Cli;
 using Walrus.Cli.Output;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Support.Vectors;
 
-namespace Walrus.Cli.Tests.Storing;
+namespace Walrus.Network.Tests.Cli.Storing;
 
 public sealed class EncryptionTests(LiveNetwork network) : IDisposable
 {

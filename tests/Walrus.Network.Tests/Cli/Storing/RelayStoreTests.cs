@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Storing;
+namespace Walrus.Network.Tests.Cli.Storing;
 
 /// <summary>Tests storing through an upload relay, where the account registers, pays and certifies.</summary>
 public sealed class RelayStoreTests(LiveNetwork network) : IDisposable

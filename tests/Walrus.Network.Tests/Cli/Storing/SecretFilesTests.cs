@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Storing;
+namespace Walrus.Network.Tests.Cli.Storing;
 
 public sealed class SecretFilesTests(LiveNetwork network) : IDisposable
 {

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Storing;
+namespace Walrus.Network.Tests.Cli.Storing;
 
 public sealed class StoreCommandTests(LiveNetwork network) : IDisposable
 {

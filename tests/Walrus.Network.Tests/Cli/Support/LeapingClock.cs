@@ -1,4 +1,4 @@
-namespace Walrus.Cli.Tests.Support;
+namespace Walrus.Network.Tests.Cli.Support;
 
 /// <summary>A clock that advances by one second each time it is read.</summary>
 internal sealed class LeapingClock : TimeProvider

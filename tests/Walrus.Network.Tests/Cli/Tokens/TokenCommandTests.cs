@@ -4,10 +4,10 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Walrus.Cli.Tests.Support;
 using Walrus.Gateway.Authentication;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Tokens;
+namespace Walrus.Network.Tests.Cli.Tokens;
 
 public sealed class TokenCommandTests : IDisposable
 {

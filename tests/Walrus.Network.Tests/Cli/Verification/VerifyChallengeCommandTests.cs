@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.Auditing;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Support.Blobs;
 
-namespace Walrus.Cli.Tests.Verification;
+namespace Walrus.Network.Tests.Cli.Verification;
 
 public sealed class VerifyChallengeCommandTests
 {

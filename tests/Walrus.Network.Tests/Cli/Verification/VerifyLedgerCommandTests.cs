@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.Auditing;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
@@ -8,11 +7,13 @@ using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Proofs;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Tests.Cli.Support;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Cli.Tests.Verification;
+namespace Walrus.Network.Tests.Cli.Verification;
 
 public sealed class VerifyLedgerCommandTests : IDisposable
 {

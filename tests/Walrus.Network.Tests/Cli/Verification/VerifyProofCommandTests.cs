@@ -1,11 +1,11 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.S3;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Proofs;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Verification;
+namespace Walrus.Network.Tests.Cli.Verification;
 
 public sealed class VerifyProofCommandTests
 {

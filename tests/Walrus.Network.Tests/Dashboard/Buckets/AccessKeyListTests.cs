@@ -2,12 +2,13 @@ using AngleSharp.Dom;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Buckets;
-using Walrus.Dashboard.Tests.Pages;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.S3;
+using Walrus.Network.Tests.Dashboard.Pages;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Buckets;
+namespace Walrus.Network.Tests.Dashboard.Buckets;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class AccessKeyListTests(LiveNetwork live) : PageContext(live)
@@ -16,7 +17,7 @@ public sealed class AccessKeyListTests(LiveNetwork live) : PageContext(live)
     public async Task The_form_creates_a_key_with_every_property_and_a_declared_key_cannot_be_deleted()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(
-            new() { Nodes = 4, Shards = 10, S3 = new() { Keys = [new("backup", "backup-id", "backup-secret")] } });
+            new() { Nodes = 4, Shards = 10, S3Settings = new() { Keys = [new("backup", "backup-id", "backup-secret")] } });
         Services.AddSingleton(new DashboardOptions(GatewayPort: null) { S3 = new((await network.ListenAsync()).S3) });
         S3Session session = Services.GetRequiredService<S3Session>();
         await session.SignInAsync(network.S3.AccessKey, network.S3.SecretKey, CancellationToken.None);

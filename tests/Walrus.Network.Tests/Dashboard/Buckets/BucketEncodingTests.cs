@@ -1,11 +1,13 @@
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Buckets;
-using Walrus.Dashboard.Tests.Pages;
+using Walrus.Network.Support.Dashboard.Views;
+using Walrus.Network.Tests.Dashboard.Pages;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Buckets;
+namespace Walrus.Network.Tests.Dashboard.Buckets;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class BucketEncodingTests(LiveNetwork live) : PageContext(live)

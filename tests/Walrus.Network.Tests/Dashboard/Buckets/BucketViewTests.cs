@@ -2,15 +2,16 @@ using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Buckets;
 using Walrus.Dashboard.Buckets.Files;
 using Walrus.Dashboard.Contents;
 using Walrus.Dashboard.Pages;
-using Walrus.Dashboard.Tests.Pages;
 using Walrus.Dashboard.Views;
+using Walrus.Network.Tests.Dashboard.Pages;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Buckets;
+namespace Walrus.Network.Tests.Dashboard.Buckets;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class BucketViewTests(LiveNetwork live) : PageContext(live)

@@ -1,9 +1,10 @@
 using Walrus.Client.Json;
 using Walrus.Dashboard.Buckets;
-using Walrus.Grains.Health;
+using Walrus.Network.Support.Dashboard.Views;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests.Buckets;
+namespace Walrus.Network.Tests.Dashboard.Buckets;
 
 public sealed class EncodingWordsTests
 {

@@ -3,7 +3,7 @@ using Walrus.Client.S3;
 using Walrus.Dashboard.Buckets.Files;
 using Walrus.Dashboard.Buckets.Settings;
 
-namespace Walrus.Dashboard.Tests.Buckets;
+namespace Walrus.Network.Tests.Dashboard.Buckets;
 
 public sealed class FileBrowserPartsTests
 {

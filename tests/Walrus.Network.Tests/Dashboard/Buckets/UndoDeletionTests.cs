@@ -1,11 +1,12 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Buckets;
-using Walrus.Dashboard.Tests.Pages;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.S3;
+using Walrus.Network.Tests.Dashboard.Pages;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Buckets;
+namespace Walrus.Network.Tests.Dashboard.Buckets;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class UndoDeletionTests(LiveNetwork live) : PageContext(live)

@@ -1,14 +1,15 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Buckets;
-using Walrus.Dashboard.Tests.Pages;
+using Walrus.Network.Support.S3;
+using Walrus.Network.Support.S3.Notifications;
+using Walrus.Network.Tests.Dashboard.Pages;
 using Walrus.S3.Catalog;
-using Walrus.S3.Tests;
-using Walrus.S3.Tests.Notifications;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Buckets;
+namespace Walrus.Network.Tests.Dashboard.Buckets;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class WebhookListTests(LiveNetwork live, Networks networks) : PageContext(live)

@@ -1,7 +1,7 @@
 using System.Text;
 using Walrus.Dashboard.Contents;
 
-namespace Walrus.Dashboard.Tests.Contents;
+namespace Walrus.Network.Tests.Dashboard.Contents;
 
 public sealed class BlobInsightTests
 {

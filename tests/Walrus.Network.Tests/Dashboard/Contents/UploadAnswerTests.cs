@@ -1,6 +1,6 @@
 using Walrus.Dashboard.Contents;
 
-namespace Walrus.Dashboard.Tests.Contents;
+namespace Walrus.Network.Tests.Dashboard.Contents;
 
 public sealed class UploadAnswerTests
 {
@@ -19,6 +19,6 @@ public sealed class UploadAnswerTests
     public void A_successful_upload_reports_the_blob_id_and_end_epoch(string body, bool wasKnown)
     {
         UploadAnswer answer = UploadAnswer.Read(200, body);
-        Assert.Equal((default(Core.Identifiers.BlobId), wasKnown, 9U), (answer.Blob!.Value, answer.WasKnown, answer.Ends!.Value));
+        Assert.Equal((default(Walrus.Core.Identifiers.BlobId), wasKnown, 9U), (answer.Blob!.Value, answer.WasKnown, answer.Ends!.Value));
     }
 }

@@ -1,7 +1,7 @@
 using Walrus.Dashboard.Development;
 using Walrus.Gateway.Development;
 
-namespace Walrus.Dashboard.Tests.Development;
+namespace Walrus.Network.Tests.Dashboard.Development;
 
 public sealed class FaultTests
 {

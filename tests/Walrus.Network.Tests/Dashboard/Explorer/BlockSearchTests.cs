@@ -1,16 +1,17 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Bcs;
 using Walrus.Dashboard.Explorer;
-using Walrus.Dashboard.Tests.Pages;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Tests.Dashboard.Pages;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Dashboard.Tests.Explorer;
+namespace Walrus.Network.Tests.Dashboard.Explorer;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class BlockSearchTests(LiveNetwork live) : PageContext(live)

@@ -1,9 +1,10 @@
 using Walrus.Dashboard.Explorer;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests.Explorer;
+namespace Walrus.Network.Tests.Dashboard.Explorer;
 
 public sealed class LedgerLookupTests
 {

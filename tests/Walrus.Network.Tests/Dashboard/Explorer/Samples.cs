@@ -5,7 +5,7 @@ using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests.Explorer;
+namespace Walrus.Network.Tests.Dashboard.Explorer;
 
 /// <summary>Creates one instance of every ledger record type, with placeholder constructor arguments.</summary>
 internal static class Samples

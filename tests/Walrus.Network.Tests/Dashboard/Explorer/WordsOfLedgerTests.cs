@@ -4,7 +4,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests.Explorer;
+namespace Walrus.Network.Tests.Dashboard.Explorer;
 
 public sealed class WordsOfLedgerTests
 {
@@ -24,7 +24,7 @@ public sealed class WordsOfLedgerTests
         BlobId blob = Make.Blob(1, 1000);
         Phrase phrase = CommandWords.Describe(new RegisterBlob(Make.Id(7), blob, Make.Bytes(1), 1000, 1, Deletable: false));
         Assert.Equal(blob, Assert.Single(phrase.Parts, static part => part.Subject is not null).Subject);
-        Assert.Equal($"registers blob {Dashboard.Views.Words.Ends(blob.ToString())} of 1,000 B", phrase.ToString());
+        Assert.Equal($"registers blob {Walrus.Dashboard.Views.Words.Ends(blob.ToString())} of 1,000 B", phrase.ToString());
     }
 
     [Theory]

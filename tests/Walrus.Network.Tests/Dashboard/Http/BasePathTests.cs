@@ -1,10 +1,11 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Http;
-using Walrus.Dashboard.Tests.Pages;
+using Walrus.Network.Tests.Dashboard.Pages;
 
-namespace Walrus.Dashboard.Tests.Http;
+namespace Walrus.Network.Tests.Dashboard.Http;
 
 /// <summary>Tests the dashboard behind a proxy that serves it under a base path.</summary>
 [Collection(nameof(DashboardCollection))]

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Server.Circuits;
 using Walrus.Dashboard.Http;
 
-namespace Walrus.Dashboard.Tests.Http;
+namespace Walrus.Network.Tests.Dashboard.Http;
 
 public sealed class OrderedCircuitHandlerTests
 {

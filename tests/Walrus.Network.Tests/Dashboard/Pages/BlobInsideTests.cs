@@ -7,7 +7,7 @@ using Walrus.Core.Quilts;
 using Walrus.Dashboard.Contents;
 using Walrus.Dashboard.Parts;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class BlobInsideTests(LiveNetwork live) : PageContext(live)

@@ -13,7 +13,7 @@ using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class BlobPageTests(LiveNetwork live) : PageContext(live)

@@ -2,7 +2,7 @@ using Bunit;
 using Walrus.Client.Auditing;
 using Walrus.Dashboard.Pages;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class ChallengesTests(LiveNetwork live) : PageContext(live)

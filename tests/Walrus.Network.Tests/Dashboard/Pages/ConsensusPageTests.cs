@@ -1,13 +1,15 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 public sealed class ConsensusPageTests : BunitContext
 {

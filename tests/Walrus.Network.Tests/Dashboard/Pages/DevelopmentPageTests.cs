@@ -2,7 +2,7 @@ using AngleSharp.Dom;
 using Bunit;
 using Walrus.Dashboard.Pages;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class DevelopmentPageTests(LiveNetwork live) : PageContext(live, isDevelopment: true), IClassFixture<LiveNetwork>
@@ -16,8 +16,8 @@ public sealed class DevelopmentPageTests(LiveNetwork live) : PageContext(live, i
         await page.Find("button[aria-label='Stop node-7']").ClickAsync(new());
         await page.WaitForAssertionAsync(
             () => Assert.Equal("Stopping node-7: done.", page.Find("[role=status]").TextContent.Trim()), Limit);
-        Walrus.Grains.Contracts.Nodes.INodeControlGrain node = ((IGrainFactory)Live.Network.Services(0).GetService(typeof(IGrainFactory))!)
-            .GetGrain<Walrus.Grains.Contracts.Nodes.INodeControlGrain>("node-7");
+        Walrus.Runtime.Contracts.INodeControlGrain node = ((IGrainFactory)Live.Network.Services(0).GetService(typeof(IGrainFactory))!)
+            .GetGrain<Walrus.Runtime.Contracts.INodeControlGrain>("node-7");
         Assert.False(await node.IsRunningAsync());
         await Live.Network.Nodes[7].StartAsync();
 

@@ -1,7 +1,8 @@
 using Bunit;
 using Walrus.Dashboard.Pages;
+using Walrus.Network.Support.Dashboard.Views;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class EconomyTests(LiveNetwork live) : PageContext(live)

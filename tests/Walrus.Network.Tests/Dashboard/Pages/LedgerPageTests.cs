@@ -10,7 +10,7 @@ using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
@@ -123,8 +123,8 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     /// <summary>Returns the first block that contains a command of this type.</summary>
     private async Task<Block> FindAsync<TCommand>() where TCommand : Command
     {
-        Walrus.Grains.Ledger.LedgerArchive archive =
-            (Walrus.Grains.Ledger.LedgerArchive)Live.Network.Services(0).GetService(typeof(Walrus.Grains.Ledger.LedgerArchive))!;
+        Walrus.Runtime.Replication.History.LedgerArchive archive =
+            (Walrus.Runtime.Replication.History.LedgerArchive)Live.Network.Services(0).GetService(typeof(Walrus.Runtime.Replication.History.LedgerArchive))!;
         for (ulong height = 1; ; height++)
         {
             Block block = await archive.FindAsync(height)

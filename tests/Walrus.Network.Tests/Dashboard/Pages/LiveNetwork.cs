@@ -1,6 +1,6 @@
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 /// <summary>
 /// An in-process network with a blob, a completed epoch and a completed storage challenge. All test classes share one instance. A class

@@ -2,11 +2,12 @@ using Bunit;
 using Bunit.TestDoubles;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 /// <summary>Renders the pages of a live network as a viewer would see them.</summary>
 public abstract class PageContext : BunitContext

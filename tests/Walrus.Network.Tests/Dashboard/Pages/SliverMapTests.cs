@@ -2,7 +2,7 @@ using Bunit;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Parts;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Network.Tests.Dashboard.Pages;
 
 [Collection(nameof(DashboardCollection))]
 public sealed class SliverMapTests(LiveNetwork live) : PageContext(live), IClassFixture<LiveNetwork>

@@ -2,9 +2,10 @@ using Bunit;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Parts;
 using Walrus.Dashboard.Views;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests.Parts;
+namespace Walrus.Network.Tests.Dashboard.Parts;
 
 /// <summary>Tests the components that show a storage challenge's rounds and disputes.</summary>
 public sealed class ChallengePartsTests : BunitContext

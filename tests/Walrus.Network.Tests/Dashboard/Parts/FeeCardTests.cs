@@ -7,7 +7,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests.Parts;
+namespace Walrus.Network.Tests.Dashboard.Parts;
 
 public sealed class FeeCardTests : BunitContext
 {

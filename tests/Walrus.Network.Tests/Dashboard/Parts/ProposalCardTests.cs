@@ -4,9 +4,10 @@ using Walrus.Dashboard.Parts;
 using Walrus.Dashboard.Views;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests.Parts;
+namespace Walrus.Network.Tests.Dashboard.Parts;
 
 public sealed class ProposalCardTests : BunitContext
 {

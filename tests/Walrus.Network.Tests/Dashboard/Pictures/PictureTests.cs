@@ -7,9 +7,10 @@ using Walrus.Dashboard.Pictures;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
 using Walrus.Ledger.Events;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Pictures;
 
 /// <summary>Tests what the diagrams draw, and their labels for screen readers.</summary>
 public sealed class PictureTests : BunitContext

@@ -7,9 +7,9 @@ using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 using Walrus.Dashboard.SignIn;
-using Walrus.Dashboard.Tests.Pages;
+using Walrus.Network.Tests.Dashboard.Pages;
 
-namespace Walrus.Dashboard.Tests.SignIn;
+namespace Walrus.Network.Tests.Dashboard.SignIn;
 
 /// <summary>Tests signing in through providers that omit or reject an optional part of OpenID Connect.</summary>
 [Collection(nameof(DashboardCollection))]

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.DataProtection;
 using Walrus.Dashboard.SignIn;
 
-namespace Walrus.Dashboard.Tests.SignIn;
+namespace Walrus.Network.Tests.Dashboard.SignIn;
 
 public sealed class SignInOptionsTests
 {

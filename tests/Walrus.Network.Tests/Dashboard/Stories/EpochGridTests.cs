@@ -2,7 +2,7 @@ using Walrus.Client.Json;
 using Walrus.Dashboard.Stories;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Stories;
 
 public sealed class EpochGridTests
 {

@@ -2,12 +2,13 @@ using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Stories;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Health;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
+using Walrus.Network.Support.Dashboard.Views;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Stories;
 
 /// <summary>Makes one of five nodes (node-4) fail or leave, and checks that the dashboard's text matches the ledger's state.</summary>
 public sealed class EpochStoryTests

@@ -4,9 +4,10 @@ using Walrus.Client.Json;
 using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Stories;
 using Walrus.Dashboard.Views;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Stories;
 
 public sealed class IncidentCardTests : BunitContext
 {

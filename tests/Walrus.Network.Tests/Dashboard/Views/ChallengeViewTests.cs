@@ -1,9 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Views;
 
 public sealed class ChallengeViewTests
 {

@@ -8,9 +8,10 @@ using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Parts;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Views;
 
 public sealed class ChartsTests : BunitContext
 {

@@ -1,8 +1,9 @@
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Views;
 
 public sealed class EpochCalendarTests
 {

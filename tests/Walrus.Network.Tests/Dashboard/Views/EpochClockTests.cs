@@ -1,7 +1,8 @@
 using Walrus.Dashboard.Views;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Views;
 
 public sealed class EpochClockTests
 {
@@ -54,7 +55,7 @@ public sealed class EpochClockTests
 
     private EpochClock At(double fraction)
     {
-        Watching.NetworkMoment begun = _ledger.Take();
+        Walrus.Dashboard.Watching.NetworkMoment begun = _ledger.Take();
         return EpochClock.Of(begun with { Now = begun.Now + fraction * TimeSpan.FromHours(1) });
     }
 }

@@ -1,7 +1,7 @@
 using Walrus.Dashboard.Views;
 using Walrus.Ledger.Blobs;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Views;
 
 public sealed class FileLabelTests
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 using Walrus.Client.Json;
 using Walrus.Dashboard.Views;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Views;
 
 /// <summary>Checks that colors and sentences say what is true of the network's health.</summary>
 public sealed class MeaningTests

@@ -1,6 +1,6 @@
 using Walrus.Dashboard.Views;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Views;
 
 public sealed class NodeViewTests
 {

@@ -1,10 +1,11 @@
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Contracts.Nodes;
+using Walrus.Network.Support.Dashboard.Views;
+using Walrus.Runtime.Contracts;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Views;
 
 public sealed class NoticesTests
 {

@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Contracts.Slivers;
+using Walrus.Network.Support.Dashboard.Views;
+using Walrus.Runtime.Contracts;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Views;
 
 public sealed class ShardMapTests
 {

@@ -1,6 +1,7 @@
 using Walrus.Dashboard.Watching;
+using Walrus.Network.Support.Dashboard.Views;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Watching;
 
 public sealed class AnswerTimesTests
 {

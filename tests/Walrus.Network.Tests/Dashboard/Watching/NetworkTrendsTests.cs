@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Walrus.Dashboard.Watching;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Network.Tests.Dashboard.Watching;
 
 public sealed class NetworkTrendsTests
 {

@@ -4,7 +4,7 @@ using System.Text.Json;
 using Walrus.Gateway.Administration;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Administration;
+namespace Walrus.Network.Tests.Gateway.Administration;
 
 public sealed class AdminTests(AdminTests.OwnNetwork fixture) : IClassFixture<AdminTests.OwnNetwork>
 {

@@ -1,6 +1,6 @@
 using Walrus.Gateway.Administration;
 
-namespace Walrus.Gateway.Tests.Administration;
+namespace Walrus.Network.Tests.Gateway.Administration;
 
 public sealed class AdminTokenTests
 {

@@ -1,7 +1,8 @@
 using System.Net;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Network.Tests.Gateway.Aggregating;
 
 [Collection(GatewayCollection.Name)]
 public sealed class AggregatorTests(GatewayFixture fixture)

@@ -3,10 +3,11 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Aggregating;
-using Walrus.Gateway.Tests.Publishing;
 using Walrus.Gateway.Websites;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Network.Tests.Gateway.Aggregating;
 
 /// <summary>Tests the operator's blocklist, whose blobs are neither served nor stored.</summary>
 [Collection(GatewayCollection.Name)]

@@ -1,7 +1,8 @@
 using System.Net;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Network.Tests.Gateway.Aggregating;
 
 /// <summary>Tests the byte-range and stream routes (HTTP API 4.3, 4.7).</summary>
 [Collection(GatewayCollection.Name)]

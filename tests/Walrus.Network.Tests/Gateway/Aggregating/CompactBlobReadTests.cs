@@ -5,10 +5,11 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Nodes;
+using Walrus.Network.Support.Gateway;
+using Walrus.Runtime.Nodes;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Network.Tests.Gateway.Aggregating;
 
 /// <summary>Reads compact blobs from real nodes, through the gateway's routes and with the verifying client.</summary>
 [Collection(GatewayCollection.Name)]

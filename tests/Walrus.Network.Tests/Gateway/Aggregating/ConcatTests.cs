@@ -3,9 +3,10 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Network.Tests.Gateway.Aggregating;
 
 /// <summary>Tests concatenating several blobs in one response (HTTP API 4.5).</summary>
 [Collection(GatewayCollection.Name)]
@@ -19,7 +20,7 @@ public sealed class ConcatTests(GatewayFixture fixture)
     public async Task Blobs_and_objects_are_returned_in_query_order()
     {
         StoredBlob first = await fixture.Network.Client.StoreAsync(First), second = await fixture.Network.Client.StoreAsync(Second);
-        await new Publishing.TestPublisher(fixture.Network).SubmitAsync(new SetAttribute(second.Object!.Value, "content-type", "text/csv"));
+        await new Walrus.Network.Support.Gateway.Publishing.TestPublisher(fixture.Network).SubmitAsync(new SetAttribute(second.Object!.Value, "content-type", "text/csv"));
         using HttpResponseMessage answer =
             await GetAsync($"ids= {second.Object} ,,{first.BlobId},{second.BlobId}&skip_consistency_check=true");
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);

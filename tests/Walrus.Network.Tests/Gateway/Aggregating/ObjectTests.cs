@@ -1,9 +1,10 @@
 using System.Net;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Network.Tests.Gateway.Aggregating;
 
 /// <summary>Tests reading blobs by object id, which returns the object's attributes as headers (HTTP API 4.4).</summary>
 [Collection(GatewayCollection.Name)]
@@ -69,7 +70,7 @@ public sealed class ObjectTests(GatewayFixture fixture)
     private async Task<ObjectId> StoreAsync(params (string Name, string Value)[] attributes)
     {
         StoredBlob stored = await fixture.Network.Client.StoreAsync(Blob);
-        Publishing.TestPublisher owner = new(fixture.Network);
+        Walrus.Network.Support.Gateway.Publishing.TestPublisher owner = new(fixture.Network);
         foreach ((string name, string value) in attributes)
             await owner.SubmitAsync(new SetAttribute(stored.Object!.Value, name, value));
         return stored.Object!.Value;

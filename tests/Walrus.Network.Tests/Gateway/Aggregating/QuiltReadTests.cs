@@ -1,10 +1,11 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Walrus.Gateway.Tests.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Network.Tests.Gateway.Aggregating;
 
 /// <summary>Tests reading files from quilts (HTTP API 4.6).</summary>
 [Collection(GatewayCollection.Name)]

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Walrus.Client.Reading;
 using Walrus.Gateway.Aggregating;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Network.Tests.Gateway.Aggregating;
 
 public sealed class RangeHeaderTests
 {

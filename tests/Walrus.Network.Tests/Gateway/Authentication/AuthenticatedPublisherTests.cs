@@ -2,9 +2,11 @@ using System.Net;
 using System.Security.Cryptography;
 using Walrus.Client.Http;
 using Walrus.Gateway.Authentication;
-using Walrus.Gateway.Tests.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Authentication;
+using Walrus.Network.Support.Gateway.Publishing;
 
-namespace Walrus.Gateway.Tests.Authentication;
+namespace Walrus.Network.Tests.Gateway.Authentication;
 
 /// <summary>
 /// Tests a publisher that requires tokens (HTTP API 6). Times in the claims are seconds relative to the start of the test.

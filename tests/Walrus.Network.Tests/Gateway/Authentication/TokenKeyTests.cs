@@ -3,20 +3,21 @@ using System.Text;
 using NSec.Cryptography;
 using Walrus.Client.Http;
 using Walrus.Gateway.Authentication;
-using Walrus.Http;
+using Walrus.Network.Support.Gateway.Authentication;
+using Walrus.Runtime.Http;
 
-namespace Walrus.Gateway.Tests.Authentication;
+namespace Walrus.Network.Tests.Gateway.Authentication;
 
 /// <summary>Tests every algorithm with a key in the format that common tools generate.</summary>
 public sealed class TokenKeyTests
 {
     private const string Claims = """{"jti":"1","exp":4000000000}""";
 
-    public static TheoryData<TokenAlgorithm> Algorithms => [.. Enum.GetValues<TokenAlgorithm>()];
+    internal static TheoryData<TokenAlgorithm> Algorithms => [.. Enum.GetValues<TokenAlgorithm>()];
 
     [Theory, Scenario]
     [MemberData(nameof(Algorithms))]
-    public void A_signed_token_is_accepted_and_a_modified_token_is_rejected(TokenAlgorithm algorithm)
+    internal void A_signed_token_is_accepted_and_a_modified_token_is_rejected(TokenAlgorithm algorithm)
     {
         (string secret, Func<byte[], byte[]> sign) = KeyFor(algorithm);
         TokenKey key = TokenKey.Parse(algorithm, secret);
@@ -52,7 +53,7 @@ public sealed class TokenKeyTests
     [InlineData(TokenAlgorithm.RS256, "no hex")]
     [InlineData(TokenAlgorithm.ES256, "0x00")]
     [InlineData(TokenAlgorithm.EdDSA, "0x00")]
-    public void Invalid_keys_are_rejected(TokenAlgorithm algorithm, string secret) =>
+    internal void Invalid_keys_are_rejected(TokenAlgorithm algorithm, string secret) =>
         Assert.Throws<FormatException>(() => TokenKey.Parse(algorithm, secret));
 
     [Theory]

@@ -1,8 +1,8 @@
 using Walrus.Client.Http;
 using Walrus.Gateway.Authentication;
-using Walrus.Http;
+using Walrus.Runtime.Http;
 
-namespace Walrus.Gateway.Tests.Authentication;
+namespace Walrus.Network.Tests.Gateway.Authentication;
 
 public sealed class UsedTokensTests
 {

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text.Json;
+using Walrus.Network.Support.Gateway;
 
-namespace Walrus.Gateway.Tests.Batching;
+namespace Walrus.Network.Tests.Gateway.Batching;
 
 /// <summary>Tests storing small files with <c>batch=true</c>.</summary>
 [Collection(GatewayCollection.Name)]

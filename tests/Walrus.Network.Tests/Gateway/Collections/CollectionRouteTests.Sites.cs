@@ -6,8 +6,9 @@ using Walrus.Client.Collections;
 using Walrus.Client.Quilts;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Websites;
+using Walrus.Network.Support.Gateway;
 
-namespace Walrus.Gateway.Tests.Collections;
+namespace Walrus.Network.Tests.Gateway.Collections;
 
 /// <summary>Tests the web server behavior that browsers, frameworks and data tools rely on.</summary>
 public sealed partial class CollectionRouteTests

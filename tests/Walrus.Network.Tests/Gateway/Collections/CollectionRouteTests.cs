@@ -5,9 +5,10 @@ using System.Text.Json;
 using Walrus.Client.Collections;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Websites;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Collections;
+namespace Walrus.Network.Tests.Gateway.Collections;
 
 [Collection(GatewayCollection.Name)]
 public sealed partial class CollectionRouteTests(GatewayFixture fixture)

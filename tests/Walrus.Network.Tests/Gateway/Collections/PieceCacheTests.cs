@@ -1,6 +1,6 @@
 using Walrus.Gateway.Collections;
 
-namespace Walrus.Gateway.Tests.Collections;
+namespace Walrus.Network.Tests.Gateway.Collections;
 
 public sealed class PieceCacheTests
 {

@@ -1,9 +1,9 @@
 using System.Net;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Gateway.Collections;
-using Walrus.Http;
+using Walrus.Runtime.Http;
 
-namespace Walrus.Gateway.Tests.Collections;
+namespace Walrus.Network.Tests.Gateway.Collections;
 
 public sealed class ProbeBudgetTests
 {

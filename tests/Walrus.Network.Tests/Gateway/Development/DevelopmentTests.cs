@@ -3,7 +3,7 @@ using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Development;
+namespace Walrus.Network.Tests.Gateway.Development;
 
 public sealed class DevelopmentTests(DevelopmentTests.OwnNetwork fixture) : IClassFixture<DevelopmentTests.OwnNetwork>
 {

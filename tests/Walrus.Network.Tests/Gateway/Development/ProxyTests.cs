@@ -1,7 +1,8 @@
 using System.Net;
+using Walrus.Network.Support.Gateway;
 using Walrus.Support.Servers;
 
-namespace Walrus.Gateway.Tests.Development;
+namespace Walrus.Network.Tests.Gateway.Development;
 
 /// <summary>Tests the development controls behind nginx, which makes requests from remote clients appear to be local.</summary>
 [Collection(GatewayCollection.Name)]

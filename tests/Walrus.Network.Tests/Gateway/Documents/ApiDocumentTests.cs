@@ -6,8 +6,10 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Gateway.Documents;
 using Walrus.Hosting.Gateway;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Documents;
 
-namespace Walrus.Gateway.Tests.Documents;
+namespace Walrus.Network.Tests.Gateway.Documents;
 
 [Collection(GatewayCollection.Name)]
 public sealed class ApiDocumentTests(GatewayFixture fixture)

@@ -5,9 +5,10 @@ using Walrus.Gateway.Documents;
 using Walrus.Gateway.LedgerApi;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
+using Walrus.Network.Support.Gateway.Documents;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Gateway.Tests.Documents;
+namespace Walrus.Network.Tests.Gateway.Documents;
 
 /// <summary>Checks that the ledger API's JSON for random values of every record type matches the documented schema.</summary>
 public sealed class LedgerSchemasTests

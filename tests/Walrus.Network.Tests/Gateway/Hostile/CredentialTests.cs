@@ -2,11 +2,12 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Authentication;
-using Walrus.Gateway.Tests.Authentication;
-using Walrus.Gateway.Tests.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Authentication;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.Gateway.Tests.Hostile;
+namespace Walrus.Network.Tests.Gateway.Hostile;
 
 /// <summary>Sends every kind of invalid credential to every protected route, and checks that it is rejected and changes nothing.</summary>
 [Collection(GatewayCollection.Name)]

@@ -4,10 +4,11 @@ using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Gateway.Tests.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.Gateway.Tests.Hostile;
+namespace Walrus.Network.Tests.Gateway.Hostile;
 
 /// <summary>Sends malicious requests over a socket, and checks that each gets the expected status and leaks no resources.</summary>
 [Collection(GatewayCollection.Name)]

@@ -1,8 +1,8 @@
 using System.Net;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Http;
+using Walrus.Runtime.Http;
 
-namespace Walrus.Gateway.Tests.Http;
+namespace Walrus.Network.Tests.Gateway.Http;
 
 public sealed class ClientBudgetTests
 {

@@ -1,10 +1,12 @@
 using System.Net;
 using System.Net.Http.Headers;
 using Walrus.Client.Http;
-using Walrus.Gateway.Tests.Publishing;
+using Walrus.Gateway;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Http;
+namespace Walrus.Network.Tests.Gateway.Http;
 
 /// <summary>Tests the conventions that all gateway routes share (HTTP API 2, 3).</summary>
 [Collection(GatewayCollection.Name)]

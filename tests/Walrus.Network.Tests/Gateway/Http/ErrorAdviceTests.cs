@@ -1,6 +1,7 @@
 using System.Net;
+using Walrus.Network.Support.Gateway;
 
-namespace Walrus.Gateway.Tests.Http;
+namespace Walrus.Network.Tests.Gateway.Http;
 
 /// <summary>Tests that a request that matches no route gets a response that suggests the correct call.</summary>
 [Collection(GatewayCollection.Name)]

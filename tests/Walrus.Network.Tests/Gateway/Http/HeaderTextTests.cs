@@ -1,6 +1,6 @@
 using Walrus.Gateway.Http;
 
-namespace Walrus.Gateway.Tests.Http;
+namespace Walrus.Network.Tests.Gateway.Http;
 
 public sealed class HeaderTextTests
 {

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Gateway.Http;
 
-namespace Walrus.Gateway.Tests.Http;
+namespace Walrus.Network.Tests.Gateway.Http;
 
 public sealed class RequestTallyTests : IDisposable
 {

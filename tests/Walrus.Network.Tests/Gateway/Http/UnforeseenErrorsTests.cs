@@ -5,10 +5,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Http;
 using Walrus.Gateway.Http;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Placement;
+using Walrus.Network.Support.Gateway;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Gateway.Tests.Http;
+namespace Walrus.Network.Tests.Gateway.Http;
 
 [Collection(GatewayCollection.Name)]
 public sealed class UnforeseenErrorsTests(GatewayFixture fixture)

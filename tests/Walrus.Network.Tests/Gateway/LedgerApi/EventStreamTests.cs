@@ -1,8 +1,10 @@
 using System.Net;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.LedgerApi;
 
-namespace Walrus.Gateway.Tests.LedgerApi;
+namespace Walrus.Network.Tests.Gateway.LedgerApi;
 
 [Collection(GatewayCollection.Name)]
 public sealed class EventStreamTests(GatewayFixture fixture)

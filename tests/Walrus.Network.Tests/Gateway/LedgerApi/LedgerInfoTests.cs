@@ -1,6 +1,7 @@
 using System.Text.Json;
+using Walrus.Network.Support.Gateway;
 
-namespace Walrus.Gateway.Tests.LedgerApi;
+namespace Walrus.Network.Tests.Gateway.LedgerApi;
 
 [Collection(GatewayCollection.Name)]
 public sealed class LedgerInfoTests(GatewayFixture fixture)
@@ -12,7 +13,7 @@ public sealed class LedgerInfoTests(GatewayFixture fixture)
             await fixture.Http.GetStringAsync(new Uri("/v1/ledger/info", UriKind.Relative), TestContext.Current.CancellationToken);
         using JsonDocument json = JsonDocument.Parse(body);
         JsonElement info = json.RootElement;
-        Assert.Equal(fixture.Network.Genesis.ComputeNetworkId().ToString(), info.GetProperty("networkId").GetString());
+        Assert.Equal(fixture.Network.LedgerGenesis.ComputeNetworkId().ToString(), info.GetProperty("networkId").GetString());
         Assert.Equal(10, info.GetProperty("nShards").GetInt32());
         Assert.Equal("100", info.GetProperty("prices").GetProperty("storagePricePerUnit").GetString());
         JsonElement[] members = [.. info.GetProperty("committee").GetProperty("members").EnumerateArray()];

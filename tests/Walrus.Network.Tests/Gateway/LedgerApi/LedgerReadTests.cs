@@ -6,9 +6,11 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.LedgerApi;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.LedgerApi;
+namespace Walrus.Network.Tests.Gateway.LedgerApi;
 
 [Collection(GatewayCollection.Name)]
 public sealed class LedgerReadTests(GatewayFixture fixture)
@@ -147,9 +149,9 @@ public sealed class LedgerReadTests(GatewayFixture fixture)
     public async Task The_returned_genesis_matches_the_network()
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
-        Assert.Equal(BcsFormat.ToBytes(fixture.Network.Genesis), BcsFormat.ToBytes(await session.Ledger.GetGenesisAsync()));
+        Assert.Equal(BcsFormat.ToBytes(fixture.Network.LedgerGenesis), BcsFormat.ToBytes(await session.Ledger.GetGenesisAsync()));
         LedgerInfo info = await session.Ledger.GetInfoAsync();
         Assert.Equal(
-            (fixture.Network.Genesis.ComputeNetworkId().Bytes, 10, 100ul), (info.NetworkId, info.Members.Length, info.StoragePrice));
+            (fixture.Network.LedgerGenesis.ComputeNetworkId().Bytes, 10, 100ul), (info.NetworkId, info.Members.Length, info.StoragePrice));
     }
 }

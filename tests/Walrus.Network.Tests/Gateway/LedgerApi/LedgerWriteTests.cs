@@ -5,8 +5,10 @@ using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.LedgerApi;
 
-namespace Walrus.Gateway.Tests.LedgerApi;
+namespace Walrus.Network.Tests.Gateway.LedgerApi;
 
 [Collection(GatewayCollection.Name)]
 public sealed class LedgerWriteTests(GatewayFixture fixture)

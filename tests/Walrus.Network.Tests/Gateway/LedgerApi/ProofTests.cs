@@ -5,13 +5,15 @@ using Walrus.Client.Ledger;
 using Walrus.Client.LightClient;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Proofs;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.LedgerApi;
+using Walrus.Runtime.Accounts;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.LedgerApi;
+namespace Walrus.Network.Tests.Gateway.LedgerApi;
 
 [Collection(GatewayCollection.Name)]
 public sealed class ProofTests(GatewayFixture fixture)
@@ -20,7 +22,7 @@ public sealed class ProofTests(GatewayFixture fixture)
     public async Task A_light_client_verifies_that_a_blob_is_certified_and_then_deleted()
     {
         LedgerClient ledger = new(fixture.Http);
-        LightClient light = LightClient.FromGenesis(fixture.Network.Genesis);
+        LightClient light = LightClient.FromGenesis(fixture.Network.LedgerGenesis);
         StoredBlob stored = await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(81, 700), epochs: 5);
         AvailabilityStatement statement = await light.CheckAsync(ledger, stored.BlobId);
         Assert.Equal((stored.EndEpoch, false), (statement.CertifiedUntil, statement.IsPermanent));
@@ -43,7 +45,7 @@ public sealed class ProofTests(GatewayFixture fixture)
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         JsonElement json = await session.JsonAsync($"/v1/ledger/proofs/blobs/{stored.BlobId}");
         AvailabilityProof proof = BcsFormat.FromBytes<AvailabilityProof>(json.GetProperty("proof").GetBytesFromBase64());
-        AvailabilityStatement statement = LightClient.FromGenesis(fixture.Network.Genesis).RequireCertified(proof, stored.BlobId);
+        AvailabilityStatement statement = LightClient.FromGenesis(fixture.Network.LedgerGenesis).RequireCertified(proof, stored.BlobId);
         Assert.Equal(("certified", true), (json.GetProperty("availability").GetString(), json.GetProperty("permanent").GetBoolean()));
         Assert.Equal(statement.CertifiedUntil!.Value.Value, json.GetProperty("certifiedUntil").GetUInt32());
         Assert.Equal(statement.Height, json.GetProperty("height").GetUInt64());

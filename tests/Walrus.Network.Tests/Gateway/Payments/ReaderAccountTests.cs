@@ -5,7 +5,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Reads;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Network.Tests.Gateway.Payments;
 
 public sealed class ReaderAccountTests
 {

@@ -5,8 +5,9 @@ using Walrus.Ledger.Networks;
 using Walrus.Ledger.Reads;
 using Walrus.Storage;
 using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Network.Tests.Gateway.Payments;
 
 public sealed class VoucherStoreTests
 {

@@ -1,7 +1,7 @@
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Publishing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 public sealed class BodyLimitTests
 {

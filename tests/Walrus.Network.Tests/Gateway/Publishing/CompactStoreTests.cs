@@ -14,13 +14,15 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<GatewayFixture>
 {
@@ -274,7 +276,7 @@ public sealed class CompactStoreTests(GatewayFixture fixture) : IClassFixture<Ga
         using WalrusClient client = Network.CreateClient(new WalrusClientOptions { Account = await Network.CreateAccountAsync() });
         // This takes one unit of storage as a compact blob, and two as a full blob.
         WalrusBlob blob = await client.StoreAsync(GatewayFixture.Bytes(14, 400_000), new() { Encoding = EncodingType.Compact }, Test);
-        Epoch until = Committee.Epoch.Plus(2 * Network.Genesis.MaxEpochsAhead);
+        Epoch until = Committee.Epoch.Plus(2 * Network.LedgerGenesis.MaxEpochsAhead);
 
         CollectionStatus status = await client.Collections.KeepUntilAsync(blob.BlobId, until, Test);
 

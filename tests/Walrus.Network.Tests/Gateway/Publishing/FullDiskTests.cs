@@ -4,10 +4,12 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Http;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Publishing;
-using Walrus.Http;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
+using Walrus.Runtime.Http;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>Tests a gateway whose disk fills up and is then freed.</summary>
 [Collection(GatewayCollection.Name)]

@@ -1,8 +1,10 @@
 using System.Net;
 using Walrus.Client.Writing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>Tests that an upload fails as soon as it is certain that too many nodes are full.</summary>
 [Collection(GatewayCollection.Name)]
@@ -30,7 +32,7 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
             new(fixture.Network, static request => Task.FromResult(IsSliverOfFirst(request, 3) ? WatchedConnector.Unwritable() : null));
         byte[] bytes = GatewayFixture.Bytes(32, 9_000);
         StoredBlob stored = new(
-            Assert.IsType<Gateway.Publishing.PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes)).Blob.BlobId, null, default);
+            Assert.IsType<Walrus.Gateway.Publishing.PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes)).Blob.BlobId, null, default);
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(stored.BlobId));
     }
 

@@ -2,8 +2,10 @@ using System.Net;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>Tests that an upload that is repeated with the same idempotency key is not paid for again.</summary>
 [Collection(GatewayCollection.Name)]

@@ -1,7 +1,7 @@
 using System.Text;
 using Walrus.Gateway.Publishing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>
 /// Tests form part names as real clients send them. The samples were recorded from those clients or taken from their source.

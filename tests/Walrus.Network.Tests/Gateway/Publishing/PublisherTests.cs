@@ -4,8 +4,9 @@ using System.Text.Json;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Network.Support.Gateway;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 [Collection(GatewayCollection.Name)]
 public sealed class PublisherTests(GatewayFixture fixture)

@@ -5,9 +5,11 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>Tests storing quilts (HTTP API 5.2). With ten shards, a quilt has seven columns, of which six are for files.</summary>
 [Collection(GatewayCollection.Name)]

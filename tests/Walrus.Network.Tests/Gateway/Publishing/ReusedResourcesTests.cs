@@ -7,8 +7,10 @@ using Walrus.Core.Parameters;
 using Walrus.Gateway.Publishing;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>Tests that an upload can reuse resources that the gateway has already paid for (HTTP API 5.1).</summary>
 [Collection(GatewayCollection.Name)]
@@ -25,7 +27,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         byte[] bytes = await RegisterOnlyAsync(seed: 51, epochs: 5);
         TestPublisher publisher = new(fixture.Network);
         ulong balance = publisher.Balance;
-        Gateway.Publishing.PublishOutcome.NewlyCreated reused = Created(await publisher.StoreAsync(bytes, epochs: 5, reuse: true));
+        Walrus.Gateway.Publishing.PublishOutcome.NewlyCreated reused = Created(await publisher.StoreAsync(bytes, epochs: 5, reuse: true));
         Assert.IsType<ResourceOperation.ReuseRegistration>(reused.Operation);
         Assert.Equal((0ul, balance), (reused.Cost, publisher.Balance));
     }
@@ -36,7 +38,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         byte[] bytes = await RegisterOnlyAsync(seed: 56, epochs: 2);
         TestPublisher publisher = new(fixture.Network);
         ulong balance = publisher.Balance;
-        Gateway.Publishing.PublishOutcome.NewlyCreated extended = Created(await publisher.StoreAsync(bytes, epochs: 6, reuse: true));
+        Walrus.Gateway.Publishing.PublishOutcome.NewlyCreated extended = Created(await publisher.StoreAsync(bytes, epochs: 6, reuse: true));
         Assert.Equal(new ResourceOperation.ReuseAndExtend(Encoded, 4, WasCertified: false), extended.Operation);
         Assert.Equal(0, publisher.Registrations);
         AssertLasts(extended.Blob.Id, 6);
@@ -104,8 +106,8 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         async Task<ObjectId> StoreWithKeyAsync(string key) => await new TestPublisher(fixture.Network)
             .StoreAsync(bytes, epochs: 5, reuse: true, key: key) switch
         {
-            Gateway.Publishing.PublishOutcome.NewlyCreated created => created.Blob.Id,
-            Gateway.Publishing.PublishOutcome.AlreadyCertified existing => existing.Object!.Value,
+            Walrus.Gateway.Publishing.PublishOutcome.NewlyCreated created => created.Blob.Id,
+            Walrus.Gateway.Publishing.PublishOutcome.AlreadyCertified existing => existing.Object!.Value,
             { } other => throw new InvalidOperationException($"{other} is not expected."),
         };
     }
@@ -120,7 +122,7 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
         Assert.IsType<ResourceOperation.FromScratch>(
             Created(await publisher.StoreAsync(GatewayFixture.Bytes(53, Size), epochs: 3, reuse: true)).Operation);
         publisher = new(fixture.Network);
-        Gateway.Publishing.PublishOutcome.NewlyCreated second =
+        Walrus.Gateway.Publishing.PublishOutcome.NewlyCreated second =
             Created(await publisher.StoreAsync(GatewayFixture.Bytes(54, Size), epochs: 4, reuse: true));
         Assert.IsType<ResourceOperation.ReuseStorage>(second.Operation);
         Assert.Equal(Assert.Single(deleted.Created), second.Blob.Storage.Id);
@@ -154,6 +156,6 @@ public sealed class ReusedResourcesTests(GatewayFixture fixture)
     /// <summary>Returns the storage price for the epochs. It excludes the write fee, which is paid only once.</summary>
     private static ulong PriceOf(uint epochs) => (ulong)RedStuffParameters.StorageUnits((long)Encoded) * epochs * 100;
 
-    private static Gateway.Publishing.PublishOutcome.NewlyCreated Created(Gateway.Publishing.PublishOutcome outcome) =>
-        Assert.IsType<Gateway.Publishing.PublishOutcome.NewlyCreated>(outcome);
+    private static Walrus.Gateway.Publishing.PublishOutcome.NewlyCreated Created(Walrus.Gateway.Publishing.PublishOutcome outcome) =>
+        Assert.IsType<Walrus.Gateway.Publishing.PublishOutcome.NewlyCreated>(outcome);
 }

@@ -5,12 +5,14 @@ using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Http;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Http;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>Tests concurrent uploads of the same blob, and uploads that follow an unfinished one.</summary>
 [Collection(GatewayCollection.Name)]

@@ -1,9 +1,11 @@
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Contracts.Blobs;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>Tests stores whose blob's grain is blocked by a frozen process, or is merely slow.</summary>
 [Collection(GatewayCollection.Name)]

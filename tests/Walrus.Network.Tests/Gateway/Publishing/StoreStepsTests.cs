@@ -5,10 +5,12 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Publishing;
 using Walrus.Grains.Blobs;
-using Walrus.Grains.Contracts.Blobs;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
+using Walrus.Runtime.Contracts;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>Tests the steps that the blob grain decides, and stores whose grain cannot decide them.</summary>
 [Collection(GatewayCollection.Name)]

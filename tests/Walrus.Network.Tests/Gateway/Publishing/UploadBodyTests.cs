@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Publishing;
-using Walrus.Http;
+using Walrus.Runtime.Http;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Network.Tests.Gateway.Publishing;
 
 /// <summary>Tests slow request bodies, using a fake clock.</summary>
 public sealed class UploadBodyTests : IAsyncDisposable

@@ -3,11 +3,11 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
-using Walrus.Gateway.Tests.Publishing;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Gateway.Publishing;
 
-namespace Walrus.Gateway.Tests.Relaying;
+namespace Walrus.Network.Tests.Gateway.Relaying;
 
 /// <summary>A blob that its owner has registered, and that no node has yet.</summary>
 /// <param name="Registered">The object on the ledger.</param>

@@ -4,12 +4,14 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Walrus.Core.Messages;
+using Walrus.Gateway;
 using Walrus.Gateway.Development;
-using Walrus.Gateway.Tests.Publishing;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Relaying;
+namespace Walrus.Network.Tests.Gateway.Relaying;
 
 /// <summary>Tests the relay, which uploads blobs that clients register and certify themselves (HTTP API 8).</summary>
 [Collection(GatewayCollection.Name)]

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Walrus.Gateway.Tests.Resuming;
+namespace Walrus.Network.Tests.Gateway.Resuming;
 
 /// <summary>A request body that pauses after its first half.</summary>
 internal sealed class PausingContent(byte[] half) : HttpContent

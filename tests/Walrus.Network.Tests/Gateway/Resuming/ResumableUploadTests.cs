@@ -3,9 +3,10 @@ using System.Net.Http.Headers;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Gateway;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.Gateway.Tests.Resuming;
+namespace Walrus.Network.Tests.Gateway.Resuming;
 
 /// <summary>Tests uploads that resume after a lost connection, a client crash or a gateway restart.</summary>
 [Collection(GatewayCollection.Name)]

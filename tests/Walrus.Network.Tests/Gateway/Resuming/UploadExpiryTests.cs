@@ -1,9 +1,9 @@
 using Walrus.Gateway.Resuming;
-using Walrus.Grains.Tests.Time;
-using Walrus.Grains.Time;
+using Walrus.Network.Tests.Runtime.Operations;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.Gateway.Tests.Resuming;
+namespace Walrus.Network.Tests.Gateway.Resuming;
 
 /// <summary>Tests when an unfinished upload is deleted.</summary>
 public sealed class UploadExpiryTests

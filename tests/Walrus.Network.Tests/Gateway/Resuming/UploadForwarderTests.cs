@@ -6,9 +6,10 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Resuming;
+using Walrus.Network.Support.Gateway;
 using Walrus.Storage.Spooling;
 
-namespace Walrus.Gateway.Tests.Resuming;
+namespace Walrus.Network.Tests.Gateway.Resuming;
 
 /// <summary>Tests that an upload can be continued through either of two gateways behind a load balancer.</summary>
 [Collection(GatewayCollection.Name)]

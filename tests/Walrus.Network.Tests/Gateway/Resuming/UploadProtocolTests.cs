@@ -2,8 +2,9 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Walrus.Core.Parameters;
+using Walrus.Network.Support.Gateway;
 
-namespace Walrus.Gateway.Tests.Resuming;
+namespace Walrus.Network.Tests.Gateway.Resuming;
 
 /// <summary>Tests each server requirement of draft-ietf-httpbis-resumable-upload that a client can observe.</summary>
 [Collection(GatewayCollection.Name)]

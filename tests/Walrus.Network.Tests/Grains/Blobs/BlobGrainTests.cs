@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Grains.Blobs;
-using Walrus.Grains.Contracts.Blobs;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Tests.Blobs;
+namespace Walrus.Network.Tests.Grains.Blobs;
 
 public sealed class BlobGrainTests
 {

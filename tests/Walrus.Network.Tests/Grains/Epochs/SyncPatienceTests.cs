@@ -1,18 +1,21 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Epochs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Network.Tests.Grains.Epochs;
 
 /// <summary>Tests how long a process waits for nodes to attest before it raises the alarm. The ledger has no running nodes.</summary>
 public sealed class SyncPatienceTests : IAsyncLifetime

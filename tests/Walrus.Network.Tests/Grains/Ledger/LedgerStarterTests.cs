@@ -1,14 +1,18 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Client.Founding;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Jobs;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Ledger.Founding;
+using Walrus.Network.Support.Runtime.Replication;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Support.Ledgers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Network.Tests.Grains.Ledger;
 
 /// <summary>Tests an idle network whose orderer is dead or frozen.</summary>
 public sealed class LedgerStarterTests

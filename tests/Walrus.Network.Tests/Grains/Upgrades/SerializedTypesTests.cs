@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Reflection;
-using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Nodes;
+using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
 
-namespace Walrus.Grains.Tests.Upgrades;
+namespace Walrus.Network.Tests.Grains.Upgrades;
 
 /// <summary>
 /// Verifies that every recorded field keeps its number and type. This matters because processes of two releases communicate during an

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Tests.Disks;
+namespace Walrus.Network.Tests.Hosting.Disks;
 
 public sealed class DiskPatternsTests
 {

@@ -1,6 +1,6 @@
 using Walrus.Hosting.Documents;
 
-namespace Walrus.Hosting.Tests.Documents;
+namespace Walrus.Network.Tests.Hosting.Documents;
 
 public sealed class HealthPageTests
 {

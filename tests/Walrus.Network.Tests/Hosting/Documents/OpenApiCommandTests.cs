@@ -2,7 +2,7 @@ using Microsoft.OpenApi;
 using Microsoft.OpenApi.Reader;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Tests.Documents;
+namespace Walrus.Network.Tests.Hosting.Documents;
 
 public sealed class OpenApiCommandTests
 {

@@ -2,7 +2,7 @@ using System.Net;
 using Walrus.Gateway.Resuming;
 using Walrus.Hosting.Gateway;
 
-namespace Walrus.Hosting.Tests.Gateway;
+namespace Walrus.Network.Tests.Hosting.Gateway;
 
 public sealed class ClusterGatewaysTests
 {

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Tests.Gateway;
+namespace Walrus.Network.Tests.Hosting.Gateway;
 
 public sealed class OpenGatewayTests
 {

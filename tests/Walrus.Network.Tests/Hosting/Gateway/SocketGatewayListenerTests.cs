@@ -7,7 +7,7 @@ using Microsoft.Extensions.Options;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Transport;
 
-namespace Walrus.Hosting.Tests.Gateway;
+namespace Walrus.Network.Tests.Hosting.Gateway;
 
 public sealed class SocketGatewayListenerTests
 {

@@ -1,7 +1,7 @@
 using Walrus.Client.Json;
 using Walrus.Hosting.Health;
 
-namespace Walrus.Hosting.Tests.Health;
+namespace Walrus.Network.Tests.Hosting.Health;
 
 public sealed class ProcessNamesTests
 {

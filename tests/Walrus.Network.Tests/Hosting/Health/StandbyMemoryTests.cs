@@ -2,9 +2,9 @@ using Walrus.Client.Json;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Options;
-using Walrus.Storage;
+using Walrus.Storage.Postgres;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Health;
 
 public sealed class StandbyMemoryTests : IDisposable
 {

@@ -4,10 +4,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.StorageNodes;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Nodes;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Hosting.Tests.Nodes;
+namespace Walrus.Network.Tests.Hosting.Nodes;
 
 public sealed class NodeReadinessTests : IDisposable
 {

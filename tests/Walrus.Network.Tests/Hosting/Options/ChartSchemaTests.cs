@@ -4,7 +4,7 @@ using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Options;
 using Walrus.S3.Model;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Options;
 
 /// <summary>Compares the schema of the Helm chart with the server options to which the chart passes its values.</summary>
 public sealed class ChartSchemaTests

@@ -4,7 +4,7 @@ using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Silos;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Options;
 
 public sealed class ClusterSecretOptionsTests
 {

@@ -2,9 +2,9 @@ using System.Text;
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.S3;
 using Walrus.Hosting.Options;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Options;
 
 public sealed class DeclaredKeyOptionsTests : IDisposable
 {

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Tests.Options;
+namespace Walrus.Network.Tests.Hosting.Options;
 
 public sealed class ServerCommandTests
 {

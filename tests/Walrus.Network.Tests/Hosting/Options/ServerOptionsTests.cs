@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Options;
 
 public sealed class ServerOptionsTests
 {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 using OpenTelemetry.Logs;
 using Walrus.Hosting.Process;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Process;
 
 public sealed class ConsoleLogTests
 {

@@ -2,14 +2,14 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
-using Walrus.Grains.Health;
-using Walrus.Grains.History;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Process;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.History;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Hosting.Tests.Process;
+namespace Walrus.Network.Tests.Hosting.Process;
 
 /// <summary>Checks that a name which somebody else has chosen can neither control a terminal nor pass for one of our commands.</summary>
 public sealed class ForeignTextTests

@@ -1,7 +1,7 @@
 using System.Net;
 using Walrus.Hosting.Parts;
 
-namespace Walrus.Hosting.Tests.Process;
+namespace Walrus.Network.Tests.Hosting.Process;
 
 public sealed class ListenersTests
 {

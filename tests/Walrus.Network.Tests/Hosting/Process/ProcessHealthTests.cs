@@ -5,10 +5,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Parts;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Hosting.Tests.Process;
+namespace Walrus.Network.Tests.Hosting.Process;
 
 /// <summary>Checks that a reported problem appears in <c>/health</c>, in the metric and in the log.</summary>
 public sealed class ProcessHealthTests : IDisposable

@@ -7,7 +7,7 @@ using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Process;
 
 /// <summary>
 /// Tests the classification of failures. A supervisor should restart the process unless it would fail in the same way again.

@@ -1,6 +1,6 @@
-using Walrus.Client.Founding;
+using Walrus.Ledger.Founding;
 
-namespace Walrus.Hosting.Tests.S3;
+namespace Walrus.Network.Tests.Hosting.S3;
 
 public sealed class BucketsKeyTests : IDisposable
 {

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Configuration;
-using Walrus.Client.Founding;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
+using Walrus.Ledger.Founding;
 
-namespace Walrus.Hosting.Tests.S3;
+namespace Walrus.Network.Tests.Hosting.S3;
 
 public sealed class S3PartsTests : IDisposable
 {

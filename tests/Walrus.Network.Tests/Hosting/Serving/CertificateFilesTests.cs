@@ -4,14 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
-using Walrus.Server.Tests;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Support.Servers;
 
-namespace Walrus.Hosting.Tests.Serving;
+namespace Walrus.Network.Tests.Hosting.Serving;
 
 public sealed class CertificateFilesTests : IDisposable
 {

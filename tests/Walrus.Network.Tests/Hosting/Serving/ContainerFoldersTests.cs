@@ -3,7 +3,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Serving;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Hosting.Tests.Serving;
+namespace Walrus.Network.Tests.Hosting.Serving;
 
 /// <summary>Tests where a server in the image keeps its data folder. The suite of containers does the same with real mounts.</summary>
 [LinuxOnly]

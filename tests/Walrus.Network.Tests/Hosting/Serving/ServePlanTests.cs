@@ -7,7 +7,7 @@ using Walrus.Hosting.Serving;
 using Walrus.S3.Model;
 using Walrus.Support.Servers;
 
-namespace Walrus.Hosting.Tests.Serving;
+namespace Walrus.Network.Tests.Hosting.Serving;
 
 public sealed class ServePlanTests : IDisposable
 {

@@ -3,7 +3,7 @@ using Walrus.Client.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Serving;
 
-namespace Walrus.Hosting.Tests.Serving;
+namespace Walrus.Network.Tests.Hosting.Serving;
 
 /// <summary>
 /// Provides a data folder and disks, so that tests can compute the options of <c>walrus serve</c> without starting a server.

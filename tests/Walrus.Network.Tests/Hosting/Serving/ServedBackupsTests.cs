@@ -4,7 +4,7 @@ using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Serving;
 
-namespace Walrus.Hosting.Tests.Serving;
+namespace Walrus.Network.Tests.Hosting.Serving;
 
 public sealed class ServedBackupsTests : IDisposable
 {

@@ -3,7 +3,7 @@ using System.Text;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Serving;
 
-namespace Walrus.Hosting.Tests.Serving;
+namespace Walrus.Network.Tests.Hosting.Serving;
 
 [LinuxOnly]
 public sealed class ServiceUnitTests : IDisposable

@@ -6,9 +6,9 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
-using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Journals;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Silos;
 
 public sealed class ClusterSiloTests
 {

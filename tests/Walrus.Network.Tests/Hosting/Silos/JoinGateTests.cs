@@ -3,10 +3,10 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Silos;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Silos;
 
 public sealed class JoinGateTests : IDisposable
 {

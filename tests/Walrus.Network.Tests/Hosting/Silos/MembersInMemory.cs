@@ -1,4 +1,4 @@
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Silos;
 
 /// <summary>An in-memory membership table in which all members are active.</summary>
 internal sealed class MembersInMemory(params SiloAddress[] silos) : IMembershipTable

@@ -1,6 +1,8 @@
 using Microsoft.Data.Sqlite;
+using Walrus.Hosting.Silos;
+using Walrus.Network.Support.Hosting.Orleans;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Silos;
 
 public sealed class OrleansSqliteSchemaTests : IDisposable
 {

@@ -6,7 +6,7 @@ using Orleans.Configuration;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Silos;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Silos;
 
 public sealed class PostgresConnectionsTests
 {

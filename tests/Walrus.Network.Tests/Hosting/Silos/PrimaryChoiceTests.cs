@@ -1,7 +1,7 @@
-using Walrus.Storage;
-using Walrus.Storage.Failover;
+using Walrus.Storage.Postgres;
+using Walrus.Storage.Postgres.Failover;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Silos;
 
 public sealed class PrimaryChoiceTests
 {

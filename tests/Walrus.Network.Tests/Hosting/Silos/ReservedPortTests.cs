@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Hosting;
 using Walrus.Hosting.Silos;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Silos;
 
 public sealed class ReservedPortTests
 {

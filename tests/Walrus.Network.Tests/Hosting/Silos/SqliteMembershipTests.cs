@@ -3,8 +3,10 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Silos;
+using Walrus.Network.Support.Hosting.Orleans;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Silos;
 
 /// <summary>Tests the SQLite membership table, through which processes on one machine discover each other.</summary>
 public sealed class SqliteMembershipTests : IDisposable

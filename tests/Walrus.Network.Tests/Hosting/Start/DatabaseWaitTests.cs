@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 using Npgsql;
 using Walrus.Hosting.Start;
 
-namespace Walrus.Hosting.Tests.Start;
+namespace Walrus.Network.Tests.Hosting.Start;
 
 public sealed class DatabaseWaitTests
 {

@@ -2,10 +2,10 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
-using Walrus.Storage.Clusters;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Clusters;
+using Walrus.Storage.Postgres.Recovery;
 
-namespace Walrus.Hosting.Tests.Start;
+namespace Walrus.Network.Tests.Hosting.Start;
 
 public sealed class RecoveryPlanTests
 {

@@ -5,7 +5,7 @@ using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
 using Walrus.S3.Catalog;
 
-namespace Walrus.Hosting.Tests.Start;
+namespace Walrus.Network.Tests.Hosting.Start;
 
 /// <summary>Checks the decision's invariants for every combination of its inputs.</summary>
 public sealed class StartDecisionTests

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Tests.Tls;
+namespace Walrus.Network.Tests.Hosting.Tls;
 
 /// <summary>Checks that invalid TLS or sign-in options prevent startup, rather than leaving a listener unprotected.</summary>
 public sealed class AccessOptionTests

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Hosting.Transport;
 
-namespace Walrus.Hosting.Tests.Transport;
+namespace Walrus.Network.Tests.Hosting.Transport;
 
 public sealed class ConnectionMemoryTests
 {

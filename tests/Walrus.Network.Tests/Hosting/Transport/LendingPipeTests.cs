@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using CsCheck;
 using Walrus.Hosting.Transport.Memory;
 
-namespace Walrus.Hosting.Tests.Transport;
+namespace Walrus.Network.Tests.Hosting.Transport;
 
 public sealed class LendingPipeTests
 {

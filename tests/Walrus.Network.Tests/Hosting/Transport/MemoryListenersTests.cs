@@ -13,7 +13,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Hosting.Transport.Memory;
 
-namespace Walrus.Hosting.Tests.Transport;
+namespace Walrus.Network.Tests.Hosting.Transport;
 
 public sealed class MemoryListenersTests : IAsyncDisposable
 {

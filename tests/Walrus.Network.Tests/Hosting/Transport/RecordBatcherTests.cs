@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using Walrus.Hosting.Transport;
 
-namespace Walrus.Hosting.Tests.Transport;
+namespace Walrus.Network.Tests.Hosting.Transport;
 
 public sealed class RecordBatcherTests
 {

@@ -2,13 +2,15 @@ using System.Collections.Concurrent;
 using Walrus.Core.Challenges;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Challenges;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Node.Challenges;
 using Walrus.Storage;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Vectors;
 
-namespace Walrus.Node.Tests.Challenges;
+namespace Walrus.Network.Tests.Node.Challenges;
 
 /// <summary>Tests the challenge answers that a node computes from its store (proof of storage 3).</summary>
 public sealed class ChallengeAnswererTests

@@ -1,11 +1,12 @@
 using Walrus.Core.Challenges;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Challenges;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Node.Challenges;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Tests.Challenges;
+namespace Walrus.Network.Tests.Node.Challenges;
 
 /// <summary>
 /// Tests the values from which answers are computed, which members request when their answers differ (proof of storage 4).

@@ -6,7 +6,7 @@ using Walrus.Client.Reading;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Node.Tests.Challenges;
+namespace Walrus.Network.Tests.Node.Challenges;
 
 /// <summary>Tests how clients behave when a gateway pauses reads of a blob during a storage challenge.</summary>
 public sealed class HeldReadTests

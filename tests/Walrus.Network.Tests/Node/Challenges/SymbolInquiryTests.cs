@@ -7,7 +7,7 @@ using Walrus.Core.Metadata;
 using Walrus.Node.Challenges;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Tests.Challenges;
+namespace Walrus.Network.Tests.Node.Challenges;
 
 public sealed class SymbolInquiryTests : IAsyncLifetime
 {

@@ -1,8 +1,8 @@
-using Walrus.Gateway.Tests.Documents;
+using Walrus.Network.Support.Gateway.Documents;
+using Walrus.Network.Tests.Node.Support;
 using Walrus.Node.Documents;
-using Walrus.Node.Tests.Support;
 
-namespace Walrus.Node.Tests.Documents;
+namespace Walrus.Network.Tests.Node.Documents;
 
 [Collection(NodeCollection.Name)]
 public sealed class NodeDocumentTests(NodeFixture fixture)

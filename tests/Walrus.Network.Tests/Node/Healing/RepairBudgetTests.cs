@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Node.Healing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Network.Tests.Node.Healing;
 
 public sealed class RepairBudgetTests : IDisposable
 {

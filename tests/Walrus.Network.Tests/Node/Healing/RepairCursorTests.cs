@@ -1,7 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Node.Healing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Network.Tests.Node.Healing;
 
 public sealed class RepairCursorTests
 {

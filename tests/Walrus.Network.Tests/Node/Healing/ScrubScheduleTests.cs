@@ -1,16 +1,17 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
-using Walrus.Hosting.Nodes;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Network.Tests.Node.Healing;
 
 /// <summary>Tests when the scrub runs, and which stores share a rate limit.</summary>
 public sealed class ScrubScheduleTests

@@ -1,9 +1,10 @@
 using Walrus.Core.Messages;
 using Walrus.Ledger.Commands;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>Tests the exact JSON of every blob status (HTTP API 7.4).</summary>
 [Collection(NodeCollection.Name)]

@@ -3,13 +3,15 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Time;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
+using Walrus.Node;
 using Walrus.Node.Http;
-using Walrus.Node.Tests.Support;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>Tests requests that transfer several slivers. The bodies are built here from the documented format.</summary>
 [Collection(NodeCollection.Name)]
@@ -136,7 +138,7 @@ public sealed class BundleRouteTests(NodeFixture fixture) : IDisposable
         IEnumerable<int> positions = symbols.Split(',').Select(static text => text[0] - '0').Distinct().Order();
         IEnumerable<byte> expected =
             from pair in held
-            let sliver = Core.Slivers.Sliver.FromBytes(Entries(blob, axis, pair).AsMemory(1), axis)
+            let sliver = Walrus.Core.Slivers.Sliver.FromBytes(Entries(blob, axis, pair).AsMemory(1), axis)
             from value in ((byte[])[(byte)pair.Value, 0]).Concat(positions.SelectMany(
                 position => sliver.Data.Slice(position * sliver.SymbolSize, sliver.SymbolSize).ToArray()))
             select value;

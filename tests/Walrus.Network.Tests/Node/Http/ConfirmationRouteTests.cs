@@ -1,10 +1,11 @@
 using System.Buffers.Binary;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 using Walrus.Node.Http;
-using Walrus.Node.Tests.Support;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>Tests the exact format of confirmations, because clients compare them with a string that they build (HTTP API 7.3).</summary>
 [Collection(NodeCollection.Name)]

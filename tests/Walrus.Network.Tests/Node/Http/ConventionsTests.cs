@@ -1,8 +1,8 @@
 using System.Net.Http.Headers;
 using Walrus.Core.Identifiers;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Tests.Node.Support;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>Tests the conventions of all storage-node routes: text formats, errors, HEAD and CORS (HTTP API 1 to 3).</summary>
 [Collection(NodeCollection.Name)]

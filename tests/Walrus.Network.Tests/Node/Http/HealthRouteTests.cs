@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Tests.Node.Support;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>Tests the response that the <c>health</c> command reads from a node (HTTP API 7.7).</summary>
 [Collection(NodeCollection.Name)]

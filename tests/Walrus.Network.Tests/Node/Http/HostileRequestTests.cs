@@ -1,10 +1,11 @@
 using System.Net.Sockets;
 using System.Text;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 using Walrus.Node.Http;
-using Walrus.Node.Tests.Support;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>Tests that malicious requests are rejected cleanly, without leaking memory or storing slivers.</summary>
 [Collection(NodeCollection.Name)]

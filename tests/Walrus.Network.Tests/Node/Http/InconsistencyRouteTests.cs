@@ -1,10 +1,11 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
-/// <summary>Tests the format of an attestation (HTTP API 7.6). <see cref="Recovery.ProofJudgeTests"/> covers proof validation.</summary>
+/// <summary>Tests the format of an attestation (HTTP API 7.6). <see cref="Walrus.Network.Tests.Node.Recovery.ProofJudgeTests"/> covers proof validation.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class InconsistencyRouteTests(NodeFixture fixture)
 {

@@ -1,9 +1,10 @@
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 using Walrus.Node.Http;
-using Walrus.Node.Tests.Support;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>Tests failures during a request: a cancelling client, a stopped node and a failing store.</summary>
 [Collection(NodeCollection.Name)]

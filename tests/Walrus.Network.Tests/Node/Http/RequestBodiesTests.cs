@@ -1,8 +1,9 @@
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 using Walrus.Node.Http;
-using Walrus.Node.Tests.Support;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>Tests that all incoming request bodies share one memory budget (HTTP API 2.2).</summary>
 [Collection(NodeCollection.Name)]

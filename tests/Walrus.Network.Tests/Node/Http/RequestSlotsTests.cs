@@ -1,7 +1,8 @@
 using Walrus.Client.StorageNodes;
+using Walrus.Node;
 using Walrus.Node.Http;
 
-namespace Walrus.Node.Tests.Http;
+namespace Walrus.Network.Tests.Node.Http;
 
 public sealed class RequestSlotsTests
 {

@@ -3,7 +3,7 @@ using Walrus.Grains.Nodes;
 using Walrus.Ledger.Nodes;
 using Walrus.Node.Lifecycle;
 
-namespace Walrus.Node.Tests.Lifecycle;
+namespace Walrus.Network.Tests.Node.Lifecycle;
 
 /// <summary>Tests that a node's status depends on its committee membership, its downtime and its store (control plane 5.5).</summary>
 public sealed class NodeStandingTests

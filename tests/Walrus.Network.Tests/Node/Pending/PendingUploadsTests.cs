@@ -3,13 +3,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Nodes;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 using Walrus.Node.Pending;
-using Walrus.Node.Tests.Support;
+using Walrus.Runtime.Contracts;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Tests.Pending;
+namespace Walrus.Network.Tests.Node.Pending;
 
 /// <summary>
 /// If buffering is enabled, uploads that precede their registration are buffered and stored once it arrives (HTTP API 7.2).

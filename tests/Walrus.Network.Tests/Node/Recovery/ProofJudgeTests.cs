@@ -4,9 +4,10 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Recovery;
 using Walrus.Ledger.Commands;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 
-namespace Walrus.Node.Tests.Recovery;
+namespace Walrus.Network.Tests.Node.Recovery;
 
 /// <summary>Tests that a node attests that a blob is inconsistent if and only if it receives a valid proof (HTTP API 7.6).</summary>
 [Collection(NodeCollection.Name)]

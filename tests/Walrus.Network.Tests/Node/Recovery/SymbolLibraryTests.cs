@@ -4,10 +4,11 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Tests.Recovery;
+namespace Walrus.Network.Tests.Node.Recovery;
 
 /// <summary>
 /// Tests that a node's symbols can recover other nodes' slivers, and that it serves no symbols from damaged slivers (HTTP API 7.5).

@@ -7,11 +7,11 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Recovery;
+namespace Walrus.Network.Tests.Node.Recovery;
 
 /// <summary>
 /// Tests that real nodes serve valid, decodable symbols for every request form of HTTP API 7.5, and reject invalid requests.
@@ -136,7 +136,7 @@ public sealed class SymbolResponsesTests(SymbolResponsesTests.StoredFixture fixt
     {
         public WalrusNetwork Network { get; private set; } = null!;
 
-        public VerifiedBlobMetadata Metadata { get; private set; } = null!;
+        internal VerifiedBlobMetadata Metadata { get; private set; } = null!;
 
         public async ValueTask InitializeAsync()
         {

@@ -1,8 +1,8 @@
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Tests.Node.Support;
 
-namespace Walrus.Node.Tests.Services;
+namespace Walrus.Network.Tests.Node.Services;
 
 /// <summary>Tests that exceptions from a node's store do not reach a reader in the same process.</summary>
 [Collection(NodeCollection.Name)]

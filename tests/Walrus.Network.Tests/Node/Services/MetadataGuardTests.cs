@@ -2,9 +2,10 @@ using System.Text;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
 using Walrus.Core.Metadata;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 
-namespace Walrus.Node.Tests.Services;
+namespace Walrus.Network.Tests.Node.Services;
 
 /// <summary>
 /// Tests that metadata that is malformed, does not fit the network or belongs to another blob is rejected and not stored.

@@ -1,9 +1,10 @@
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Slivers;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 
-namespace Walrus.Node.Tests.Services;
+namespace Walrus.Network.Tests.Node.Services;
 
 /// <summary>Tests that slivers that are malformed or do not match their path are rejected and not stored.</summary>
 [Collection(NodeCollection.Name)]

@@ -2,9 +2,10 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 
-namespace Walrus.Node.Tests.Services;
+namespace Walrus.Network.Tests.Node.Services;
 
 /// <summary>Tests that a node stores, confirms and serves the uploads that it accepts (HTTP API 7.1 to 7.4).</summary>
 [Collection(NodeCollection.Name)]

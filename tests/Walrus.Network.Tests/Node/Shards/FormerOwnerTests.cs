@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Committees;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Nodes.Shards;
+using Walrus.Node.Shards;
 
-namespace Walrus.Node.Tests.Shards;
+namespace Walrus.Network.Tests.Node.Shards;
 
 public sealed class FormerOwnerTests
 {

@@ -5,9 +5,10 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Support;
 
-namespace Walrus.Node.Tests.Shards;
+namespace Walrus.Network.Tests.Node.Shards;
 
 /// <summary>Tests that a shard is served only in response to a request that its owner has signed (HTTP API 7.8).</summary>
 [Collection(NodeCollection.Name)]

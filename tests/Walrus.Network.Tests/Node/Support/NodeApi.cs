@@ -3,10 +3,10 @@ using System.Text;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Gateway.Tests.Documents;
+using Walrus.Network.Support.Gateway.Documents;
 using Walrus.Node.Documents;
 
-namespace Walrus.Node.Tests.Support;
+namespace Walrus.Network.Tests.Node.Support;
 
 /// <summary>A raw HTTP client for a storage node. It checks every response against the node's OpenAPI document.</summary>
 internal sealed class NodeApi(HttpClient http) : IDisposable

@@ -4,16 +4,17 @@ using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Support;
+namespace Walrus.Network.Tests.Node.Support;
 
 /// <summary>
 /// A small network in its third epoch, with a blob from the first epoch, an expired blob and a blocked blob. All tests share it, so each
@@ -35,15 +36,15 @@ public sealed class NodeFixture : IAsyncLifetime
     /// <summary>A blob that is blocked network-wide.</summary>
     internal TestBlob Denied { get; private set; } = null!;
 
-    public CommitteeSnapshot Committee => Network.Services(0).GetRequiredService<CommitteeDirectory>().Current;
+    internal CommitteeSnapshot Committee => Network.Services(0).GetRequiredService<CommitteeDirectory>().Current;
 
-    public RedStuffParameters Parameters => Committee.Parameters;
+    internal RedStuffParameters Parameters => Committee.Parameters;
 
     /// <summary>The node that most tests send requests to.</summary>
-    public CommitteeMember Member => Committee.Members[0];
+    internal CommitteeMember Member => Committee.Members[0];
 
     /// <summary>A second node, which holds different shards.</summary>
-    public CommitteeMember Stranger => Committee.Members[1];
+    internal CommitteeMember Stranger => Committee.Members[1];
 
     public async ValueTask InitializeAsync()
     {

@@ -4,18 +4,20 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Work;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Transport;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Node.Healing;
 using Walrus.Node.Http;
 using Walrus.Node.Pending;
 using Walrus.Node.Services;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.ServiceDefaults;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Support;
+namespace Walrus.Network.Tests.Node.Support;
 
 /// <summary>A second server for one of the network's nodes, whose limits, store and log the test controls.</summary>
 internal sealed class ServedNode : IAsyncDisposable

@@ -2,7 +2,7 @@ using System.Net;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Network.Tests.Packages.Client;
 
 public sealed class AccountTransactionTests(NetworkFixture fixture) : NetworkTest(fixture)
 {

@@ -2,7 +2,7 @@ using System.Net;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Network.Tests.Packages.Client;
 
 /// <summary>Tests storing and reading bytes and files, including their names, content types and expiration dates.</summary>
 public sealed class FileTests(NetworkFixture fixture) : NetworkTest(fixture), IDisposable

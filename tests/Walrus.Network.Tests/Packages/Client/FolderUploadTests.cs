@@ -2,7 +2,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Network.Tests.Packages.Client;
 
 public sealed class FolderUploadTests(NetworkFixture fixture) : NetworkTest(fixture)
 {

@@ -1,7 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Network.Tests.Packages.Client;
 
 /// <summary>A network that all tests in a class share.</summary>
 public sealed class NetworkFixture : IAsyncLifetime

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Http.Resilience;
 using OpenTelemetry.Trace;
 using Walrus.Gateway.Authentication;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Network.Tests.Packages.Client;
 
 public sealed class RegistrationTests(NetworkFixture fixture) : NetworkTest(fixture)
 {

@@ -10,7 +10,7 @@ using OpenTelemetry.Trace;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Network.Tests.Packages.Client;
 
 public sealed class S3RegistrationTests(NetworkFixture fixture) : NetworkTest(fixture)
 {

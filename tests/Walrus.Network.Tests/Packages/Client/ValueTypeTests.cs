@@ -12,7 +12,7 @@ using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using JsonSerializer = System.Text.Json.JsonSerializer;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Network.Tests.Packages.Client;
 
 /// <summary>Checks that the client's result types work with common serialization and binding libraries.</summary>
 public sealed partial class ValueTypeTests

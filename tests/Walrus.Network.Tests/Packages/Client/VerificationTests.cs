@@ -8,7 +8,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Proofs;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Network.Tests.Packages.Client;
 
 /// <summary>Tests a client that trusts only the genesis against dishonest gateways and nodes.</summary>
 public sealed class VerificationTests(NetworkFixture fixture) : NetworkTest(fixture)

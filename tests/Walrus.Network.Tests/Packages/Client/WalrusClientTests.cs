@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Network.Tests.Packages.Client;
 
 public sealed class WalrusClientTests(NetworkFixture fixture) : NetworkTest(fixture)
 {

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Fees;
+using Walrus.Runtime.Accounts;
 
-namespace Walrus.Grains.Tests.Accounts;
+namespace Walrus.Network.Tests.Runtime.Accounts;
 
 public sealed class FeeBudgetTests
 {

@@ -1,8 +1,8 @@
 using Walrus.Client.Auditing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
+using Walrus.Runtime.Challenges;
 
-namespace Walrus.Grains.Tests.Challenges;
+namespace Walrus.Network.Tests.Runtime.Challenges;
 
 public sealed class TranscriptFilesTests
 {

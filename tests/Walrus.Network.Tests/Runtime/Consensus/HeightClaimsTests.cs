@@ -1,6 +1,6 @@
-using Walrus.Grains.Consensus;
+using Walrus.Runtime.Consensus.Peers;
 
-namespace Walrus.Grains.Tests.Consensus;
+namespace Walrus.Network.Tests.Runtime.Consensus;
 
 /// <summary>
 /// The tests use four members with 25 shards each. A negative height represents a member that has lost its signing record.

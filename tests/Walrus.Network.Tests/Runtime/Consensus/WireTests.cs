@@ -1,13 +1,17 @@
-using Walrus.Consensus;
+using Walrus.Consensus.Algorithm;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Consensus.Wire;
 using Walrus.Storage.Devices;
-using Request = Walrus.Consensus.Request;
+using Request = Walrus.Consensus.Messages.Request;
 
-namespace Walrus.Grains.Tests.Consensus;
+namespace Walrus.Network.Tests.Runtime.Consensus;
 
 public sealed class WireTests
 {

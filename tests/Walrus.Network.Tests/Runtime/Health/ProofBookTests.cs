@@ -1,12 +1,12 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Dashboard.Tests;
-using Walrus.Grains.Health;
-using Walrus.Grains.History;
 using Walrus.Ledger.Events;
+using Walrus.Network.Support.Dashboard.Views;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.History;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Grains.Tests.Health;
+namespace Walrus.Network.Tests.Runtime.Health;
 
 /// <summary>Makes the last of five nodes fail its proofs.</summary>
 public sealed class ProofBookTests

@@ -1,7 +1,7 @@
 using Walrus.Client.Json;
-using Walrus.Grains.History;
+using Walrus.Runtime.Operations.History;
 
-namespace Walrus.Grains.Tests.History;
+namespace Walrus.Network.Tests.Runtime.History;
 
 /// <summary>Tests how a process records its incidents, and how those of a cluster become one timeline. Times are in minutes.</summary>
 public sealed class IncidentTests

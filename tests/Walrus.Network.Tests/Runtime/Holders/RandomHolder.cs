@@ -1,15 +1,15 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Holders;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Holders;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Grains.Tests.Holders;
+namespace Walrus.Network.Tests.Runtime.Holders;
 
 /// <summary>Stakes and withdraws at random while nodes cheat and change their commissions, and checks every figure that is shown.</summary>
 internal sealed class RandomHolder

@@ -1,17 +1,17 @@
 using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Holders;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Queries;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Holders;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Grains.Tests.Holders;
+namespace Walrus.Network.Tests.Runtime.Holders;
 
 public sealed class StakeBookTests
 {

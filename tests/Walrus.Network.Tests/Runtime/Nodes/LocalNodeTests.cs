@@ -1,10 +1,10 @@
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Nodes;
+using Walrus.Ledger.Founding;
+using Walrus.Runtime.Nodes;
 
-namespace Walrus.Grains.Tests.Nodes;
+namespace Walrus.Network.Tests.Runtime.Nodes;
 
 public sealed class LocalNodeTests
 {

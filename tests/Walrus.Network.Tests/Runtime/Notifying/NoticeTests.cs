@@ -1,9 +1,9 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
-using Walrus.Grains.History;
-using Walrus.Grains.Notifying;
+using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Operations.Notifying;
 
-namespace Walrus.Grains.Tests.Notifying;
+namespace Walrus.Network.Tests.Runtime.Notifying;
 
 /// <summary>Tests which messages a process's incidents cause, with the product's times and a receiver in memory.</summary>
 public sealed class NoticeTests

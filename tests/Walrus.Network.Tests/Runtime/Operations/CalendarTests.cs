@@ -1,6 +1,6 @@
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Tests.Time;
+namespace Walrus.Network.Tests.Runtime.Operations;
 
 /// <summary>Tests which time starts a period and which ends it, while the machine's clock leaps and the server restarts.</summary>
 public sealed class CalendarTests

@@ -1,18 +1,20 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Client.Founding;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
+using Walrus.Ledger.Founding;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Grains.Tests.Time;
+namespace Walrus.Network.Tests.Runtime.Operations;
 
 /// <summary>Tests which timestamps are written to the ledger when the clock jumps, and how the jump is reported.</summary>
 public sealed class ClockWatchTests : IAsyncDisposable

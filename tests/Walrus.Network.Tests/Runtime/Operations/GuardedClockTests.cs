@@ -1,6 +1,6 @@
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Tests.Time;
+namespace Walrus.Network.Tests.Runtime.Operations;
 
 public sealed class GuardedClockTests
 {

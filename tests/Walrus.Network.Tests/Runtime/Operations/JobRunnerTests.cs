@@ -5,11 +5,11 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Grains.Tests.Jobs;
+namespace Walrus.Network.Tests.Runtime.Operations;
 
 public sealed class JobRunnerTests : IDisposable
 {

@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Tests.Time;
+namespace Walrus.Network.Tests.Runtime.Operations;
 
 /// <summary>Simulates a machine's clocks. Time passes only when the test advances it, and the wall clock can be wrong.</summary>
 internal sealed class LeapingMachine(DateTimeOffset start) : TimeProvider

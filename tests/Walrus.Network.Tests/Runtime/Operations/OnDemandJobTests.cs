@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Grains.Jobs;
+using Walrus.Runtime.Operations.Jobs;
 
-namespace Walrus.Grains.Tests.Jobs;
+namespace Walrus.Network.Tests.Runtime.Operations;
 
 public sealed class OnDemandJobTests
 {

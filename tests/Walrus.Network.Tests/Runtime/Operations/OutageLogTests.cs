@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Grains.Tests;
+namespace Walrus.Network.Tests.Runtime.Operations;
 
 public sealed class OutageLogTests
 {

@@ -2,7 +2,7 @@ using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 
-namespace Walrus.Grains.Tests.Jobs;
+namespace Walrus.Network.Tests.Runtime.Operations;
 
 public sealed class ProblemCatalogTests
 {

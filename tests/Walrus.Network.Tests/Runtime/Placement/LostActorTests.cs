@@ -1,10 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Placement;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Tests.Placement;
+namespace Walrus.Network.Tests.Runtime.Placement;
 
 public sealed class LostActorTests(NetworkFixture fixture) : IClassFixture<NetworkFixture>
 {

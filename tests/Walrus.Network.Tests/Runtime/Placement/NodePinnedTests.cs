@@ -1,11 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Placement;
 
-namespace Walrus.Grains.Tests.Placement;
+namespace Walrus.Network.Tests.Runtime.Placement;
 
 public sealed class NodePinnedTests(NetworkFixture fixture) : IClassFixture<NetworkFixture>
 {

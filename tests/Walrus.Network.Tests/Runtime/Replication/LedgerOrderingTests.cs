@@ -1,21 +1,27 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Ledger;
 using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
-using Walrus.Hosting.Tests;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Runtime.Replication;
+using Walrus.Network.Tests.Hosting.Silos;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Support.Ledgers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Network.Tests.Runtime.Replication;
 
 /// <summary>Tests an orderer whose journal is slow, full, unreachable or locked by another process.</summary>
 public sealed class LedgerOrderingTests : IAsyncLifetime

@@ -1,12 +1,14 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Client.Founding;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Ledger.Founding;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Network.Tests.Runtime.Replication;
 
 public sealed class LedgerSequencerTests
 {

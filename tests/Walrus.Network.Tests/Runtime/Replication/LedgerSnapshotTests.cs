@@ -1,14 +1,18 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Ledger.Founding;
+using Walrus.Network.Support.Runtime.Replication;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Network.Tests.Runtime.Replication;
 
 /// <summary>Verifies that startup loads the newest valid snapshot and replays only the later blocks, however long the history is.</summary>
 public sealed class LedgerSnapshotTests : IAsyncDisposable

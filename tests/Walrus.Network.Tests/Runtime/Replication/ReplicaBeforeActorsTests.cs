@@ -1,11 +1,12 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
-using Walrus.Grains.Time;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Network.Tests.Runtime.Replication;
 
 public sealed class ReplicaBeforeActorsTests(NetworkFixture fixture) : IClassFixture<NetworkFixture>
 {
@@ -37,7 +38,7 @@ public sealed class ReplicaBeforeActorsTests(NetworkFixture fixture) : IClassFix
     private LedgerReplica Replica(ILedgerJournal journal)
     {
         NetworkClock clock = new(TimeProvider.System, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
-        return new LedgerReplica(journal, new LedgerFounding(fixture.Network.Genesis, new BlsAggregateVerifier()), clock);
+        return new LedgerReplica(journal, new LedgerFounding(fixture.Network.LedgerGenesis, new BlsAggregateVerifier()), clock);
     }
 
     /// <summary>Runs the lifecycle stage that precedes a silo becoming active.</summary>

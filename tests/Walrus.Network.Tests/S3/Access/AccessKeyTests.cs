@@ -1,10 +1,12 @@
 using System.Security.Cryptography;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
-using static Walrus.S3.Tests.Keys;
+using static Walrus.Network.Support.S3.Keys;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Network.Tests.S3.Access;
 
 /// <summary>Tests the properties of stored access keys.</summary>
 public sealed class AccessKeyTests(Networks networks)
@@ -42,7 +44,8 @@ public sealed class AccessKeyTests(Networks networks)
     {
         TestBucket first = await networks.CreateBucketAsync(), second = await networks.CreateBucketAsync();
         TestBucket other = await networks.CreateBucketAsync();
-        S3Credentials key = await first.Network.S3.CreateKeyAsync([first.Name, second.Name]);
+        (string id, string secret) = await first.Network.S3.CreateKeyAsync([first.Name, second.Name]);
+        S3Credentials key = new(id, secret);
 
         await (first with { Key = key }).PutAsync("key", [1]);
         await (second with { Key = key }).PutAsync("key", [], $"x-amz-copy-source: {first.Name}/key");

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Network.Tests.S3.Access;
 
 /// <summary>
 /// Tests that every action that a request implies is authorized with its own values, and that protections work as written.

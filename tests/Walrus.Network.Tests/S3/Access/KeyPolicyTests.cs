@@ -1,9 +1,11 @@
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
-using static Walrus.S3.Tests.Keys;
+using static Walrus.Network.Support.S3.Keys;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Network.Tests.S3.Access;
 
 public sealed class KeyPolicyTests(Networks networks)
 {

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using CsCheck;
 using Walrus.S3.Access;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Network.Tests.S3.Access;
 
 public sealed class PolicyPatternTests
 {

@@ -1,8 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Network.Tests.S3.Access;
 
 public sealed class PublicAclTests(Networks networks)
 {

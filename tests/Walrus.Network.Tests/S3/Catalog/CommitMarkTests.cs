@@ -1,7 +1,7 @@
 using Walrus.S3.Catalog;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 
-namespace Walrus.S3.Tests.Catalog;
+namespace Walrus.Network.Tests.S3.Catalog;
 
 public sealed class CommitMarkTests
 {

@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Network.Tests.S3.Content;
 
 /// <summary>
 /// Tests the formats that stored data depends on. The encrypted values were computed with another implementation, from

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Network.Tests.S3.Content;
 
 public sealed class RelayTests
 {

@@ -1,7 +1,9 @@
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Network.Tests.S3.Maintenance;
 
 public sealed class DeclaredBucketTests(Networks networks)
 {
@@ -11,7 +13,7 @@ public sealed class DeclaredBucketTests(Networks networks)
     public async Task Declared_buckets_are_created_with_their_settings_at_startup()
     {
         DeclaredBucket[] declared = DeclaredBucket.TryParseList("public, photos+versioning+cors=https://app.example/+public, public")!;
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, S3 = new() { Buckets = declared } });
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, S3Settings = new() { Buckets = declared } });
         TestBucket photos = new(network, "photos", new(network.S3.AccessKey, network.S3.SecretKey));
         TestBucket other = photos with { Name = "public" };
 

@@ -1,6 +1,6 @@
 using Walrus.S3.Maintenance.Snapshots;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Network.Tests.S3.Maintenance;
 
 public sealed class SnapshotRetentionTests
 {

@@ -1,8 +1,9 @@
 using System.Buffers;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
-namespace Walrus.S3.Tests.Model;
+namespace Walrus.Network.Tests.S3.Model;
 
 public sealed class ChecksumTests(Networks networks)
 {

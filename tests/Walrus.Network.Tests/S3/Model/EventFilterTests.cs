@@ -1,6 +1,6 @@
 using Walrus.S3.Model;
 
-namespace Walrus.S3.Tests.Model;
+namespace Walrus.Network.Tests.S3.Model;
 
 public sealed class EventFilterTests
 {

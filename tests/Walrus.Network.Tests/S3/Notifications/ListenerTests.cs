@@ -3,7 +3,10 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.S3;
-using Walrus.Grains.Time;
+using Walrus.Network.Support.S3;
+using Walrus.Network.Support.S3.Notifications;
+using Walrus.Runtime.Operations.Time;
+using Walrus.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
@@ -12,7 +15,7 @@ using Walrus.S3.Protocol.Requests;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Notifications;
+namespace Walrus.Network.Tests.S3.Notifications;
 
 /// <summary>Tests MinIO's listening call, and the watcher of the test network.</summary>
 public sealed class ListenerTests(Networks networks)

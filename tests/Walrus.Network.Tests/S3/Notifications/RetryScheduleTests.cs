@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Grains.Notifying;
+using Walrus.Runtime.Operations.Notifying;
+using Walrus.S3;
 using Walrus.S3.Notifications;
 
-namespace Walrus.S3.Tests.Notifications;
+namespace Walrus.Network.Tests.S3.Notifications;
 
 public sealed class RetryScheduleTests
 {

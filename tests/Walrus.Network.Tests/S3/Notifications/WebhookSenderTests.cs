@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Grains.Notifying;
+using Walrus.Runtime.Operations.Notifying;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Notifications;
 
-namespace Walrus.S3.Tests.Notifications;
+namespace Walrus.Network.Tests.S3.Notifications;
 
 /// <summary>Tests the sender with its production limits against slow webhook targets, using a fake clock.</summary>
 public sealed class WebhookSenderTests

@@ -1,9 +1,10 @@
 using System.Text;
 using System.Xml.Linq;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Network.Tests.S3.Protocol;
 
 /// <summary>Tests the details of Amazon's responses that clients and provisioning tools rely on.</summary>
 public sealed class AmazonResponseTests(Networks networks)

@@ -1,7 +1,8 @@
 using System.Net.Http.Headers;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Network.Tests.S3.Protocol;
 
 /// <summary>
 /// Tests that a malformed or oversized policy, rule or form gets the S3 error code and a message that explains the cause.

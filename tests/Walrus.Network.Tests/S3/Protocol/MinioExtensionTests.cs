@@ -1,6 +1,7 @@
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Network.Tests.S3.Protocol;
 
 /// <summary>Tests that requests for MinIO-specific features are rejected instead of silently ignored.</summary>
 public sealed class MinioExtensionTests(Networks networks)

@@ -2,11 +2,12 @@ using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Network.Tests.S3.Protocol;
 
 public sealed class ObjectTests(Networks networks)
 {

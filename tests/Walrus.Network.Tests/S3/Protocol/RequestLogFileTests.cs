@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Walrus.S3.Protocol;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Network.Tests.S3.Protocol;
 
 /// <summary>Tests the request log on a disk that fills up.</summary>
 public sealed class RequestLogFileTests : IDisposable

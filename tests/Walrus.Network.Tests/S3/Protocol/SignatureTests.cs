@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Net.Sockets;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Network.Tests.S3.Protocol;
 
 public sealed class SignatureTests(Networks networks)
 {

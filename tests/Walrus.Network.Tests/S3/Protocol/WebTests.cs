@@ -2,11 +2,12 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Protocol.Requests;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Network.Tests.S3.Protocol;
 
 /// <summary>Tests the ways in which web applications use S3: presigned URLs, forms and cross-origin requests.</summary>
 public sealed class WebTests(Networks networks)

@@ -1,6 +1,7 @@
 using System.Text;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Network.Tests.S3.Protocol;
 
 public sealed class WebsiteTests(Networks networks)
 {

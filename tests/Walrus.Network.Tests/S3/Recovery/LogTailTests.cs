@@ -1,6 +1,6 @@
 using Walrus.S3.Recovery;
 
-namespace Walrus.S3.Tests.Recovery;
+namespace Walrus.Network.Tests.S3.Recovery;
 
 public sealed class LogTailTests
 {

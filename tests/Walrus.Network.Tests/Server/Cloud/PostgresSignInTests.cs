@@ -1,7 +1,7 @@
 using Npgsql;
-using Walrus.Storage;
+using Walrus.Storage.Postgres;
 
-namespace Walrus.Server.Tests.Cloud;
+namespace Walrus.Network.Tests.Server.Cloud;
 
 public sealed class PostgresSignInTests
 {

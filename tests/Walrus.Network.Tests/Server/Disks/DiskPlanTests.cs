@@ -1,10 +1,10 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Hardware;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Network.Tests.Server.Disks;
 
 /// <summary>A layout string has one word per disk, with one letter for each node on that disk. "-" is a new disk.</summary>
 public sealed class DiskPlanTests

@@ -3,7 +3,7 @@ using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Storage.Disks;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Network.Tests.Server.Disks;
 
 /// <summary>
 /// Tests when the server refuses to replace a disk with a blank one. In every test, node N is on disk N and the network stores compact

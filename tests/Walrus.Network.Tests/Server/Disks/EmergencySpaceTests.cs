@@ -1,11 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Hardware;
+using Walrus.Runtime.Operations.Health;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Network.Tests.Server.Disks;
 
 public sealed class EmergencySpaceTests : IDisposable
 {

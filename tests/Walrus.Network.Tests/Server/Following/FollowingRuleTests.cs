@@ -1,23 +1,27 @@
 using System.Net;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Following;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Server.Tests.Following;
+namespace Walrus.Network.Tests.Server.Following;
 
 /// <summary>Tests which blocks a follower accepts, and when it may delete data.</summary>
 public sealed class FollowingRuleTests : IAsyncLifetime

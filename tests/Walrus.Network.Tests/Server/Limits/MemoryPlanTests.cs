@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Walrus.Core.Buffers;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Network.Tests.Server.Limits;
 
 public sealed class MemoryPlanTests
 {

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Grains.Outlook;
+using Walrus.Runtime.Operations.Outlook;
 
-namespace Walrus.Server.Tests.Outlook;
+namespace Walrus.Network.Tests.Server.Outlook;
 
 public sealed class ForecastTests
 {

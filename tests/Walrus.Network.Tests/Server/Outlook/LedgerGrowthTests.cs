@@ -1,12 +1,12 @@
 using Walrus.Core.Bcs;
-using Walrus.Grains.Outlook;
 using Walrus.Hosting.Outlook;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Server.Tests.Outlook;
+namespace Walrus.Network.Tests.Server.Outlook;
 
 public sealed class LedgerGrowthTests
 {

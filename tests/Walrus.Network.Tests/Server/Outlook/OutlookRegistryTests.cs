@@ -3,12 +3,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.Json;
-using Walrus.Grains.Health;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Outlook;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Server.Tests.Outlook;
+namespace Walrus.Network.Tests.Server.Outlook;
 
 public sealed class OutlookRegistryTests
 {

@@ -4,7 +4,7 @@ using Walrus.S3.Catalog;
 using Walrus.S3.Recovery;
 using Walrus.Storage.Commits;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Network.Tests.Server.Recovery;
 
 public sealed class CommitStampTests
 {

@@ -1,6 +1,6 @@
 using Walrus.Client.Json;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Network.Tests.Server.Recovery;
 
 public sealed class RecoveryBodyTests
 {

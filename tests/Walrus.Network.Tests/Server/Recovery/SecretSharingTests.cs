@@ -1,6 +1,6 @@
 using Walrus.Hosting.Recovery.Keys;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Network.Tests.Server.Recovery;
 
 public sealed class SecretSharingTests
 {

@@ -1,10 +1,10 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Outlook;
 using Walrus.Hosting.Health;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Outlook;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Network.Tests.Server.Watching;
 
 public sealed class CompactRiskTests
 {

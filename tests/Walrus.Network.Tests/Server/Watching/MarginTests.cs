@@ -1,14 +1,14 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Dashboard.Tests;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Health;
-using Walrus.Grains.Outlook;
 using Walrus.Hosting.Health;
+using Walrus.Network.Support.Dashboard.Views;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Network.Tests.Server.Watching;
 
 /// <summary>Tests the reported redundancy of ten nodes with ten shards each. Reading a compact blob requires 67 shards.</summary>
 public sealed class MarginTests

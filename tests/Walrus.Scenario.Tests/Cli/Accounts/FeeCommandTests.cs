@@ -1,12 +1,12 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Accounts;
+namespace Walrus.Scenario.Tests.Cli.Accounts;
 
 public sealed class FeeCommandTests(LiveNetwork free) : IDisposable
 {

@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 
-namespace Walrus.Cli.Tests.Development;
+namespace Walrus.Scenario.Tests.Cli.Development;
 
 /// <summary>Tests <c>walrus up</c> as a real process that starts the server as a child process.</summary>
 public sealed class UpCommandTests : IDisposable

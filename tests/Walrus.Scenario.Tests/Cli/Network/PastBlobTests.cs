@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Scenario.Tests.Cli.Network;
 
 /// <summary>Tests blobs that the network no longer stores. These tests advance epochs, so they use their own network.</summary>
 public sealed class PastBlobTests : IAsyncLifetime

@@ -1,12 +1,12 @@
 using System.Text;
-using Walrus.Cli.Tests.Support;
 using Walrus.Core.Encoding;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Ledger.Accounts;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Network;
+namespace Walrus.Scenario.Tests.Cli.Network;
 
 /// <summary>Tests the network commands against a real network.</summary>
 public sealed class RealNetworkTests : IAsyncLifetime

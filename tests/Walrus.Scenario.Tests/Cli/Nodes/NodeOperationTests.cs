@@ -1,14 +1,14 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Cli.Nodes;
-using Walrus.Cli.Tests.Support;
 using Walrus.Ledger.Networks;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Healing;
-using Walrus.Node.Tests;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Nodes;
+namespace Walrus.Scenario.Tests.Cli.Nodes;
 
 /// <summary>Tests routine operator tasks on a network of four nodes and 60 shards, with three more servers waiting to join.</summary>
 public sealed class NodeOperationTests : IAsyncDisposable

@@ -1,18 +1,18 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Cli.Tests.Support;
 using Walrus.Core.Bcs;
-using Walrus.Grains.Contracts.Epochs;
 using Walrus.Grains.Epochs;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Networks;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Ordering;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Nodes;
+namespace Walrus.Scenario.Tests.Cli.Nodes;
 
 /// <summary>Tests how the CLI handles node releases and the rules for an open network.</summary>
 public sealed class OpenNetworkTests
@@ -88,7 +88,7 @@ public sealed class OpenNetworkTests
         ExpiryGuard guard = services.GetRequiredService<ExpiryGuard>();
         guard.Limit = 1;
         await network.Client.StoreAsync(new byte[1], epochs: 1);
-        await services.GetRequiredService<ILedgerOrderer>().AdvanceClockAsync(TimeSpan.FromMilliseconds(network.Genesis.EpochDurationMs));
+        await services.GetRequiredService<ILedgerOrderer>().AdvanceClockAsync(TimeSpan.FromMilliseconds(network.LedgerGenesis.EpochDurationMs));
         await Until("voting has ended", () => network.Ledger.Read(static machine => machine.NextCommittee is not null));
 
         EpochReport report = await services.GetRequiredService<IGrainFactory>().GetGrain<IEpochGrain>(1).WakeAsync();
@@ -143,7 +143,7 @@ public sealed class OpenNetworkTests
         string[] arguments = ["genesis", "--out", folder.Of("genesis"), "--keys", folder.Of("keys"), "--nodes", "4", "--n-shards", shards];
         CliRun run = CliRun.Of([.. arguments, .. flags.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
         Genesis genesis = BcsFormat.FromBytes<Genesis>(File.ReadAllBytes(folder.Of("genesis")));
-        LedgerMachine machine = new(genesis, new Core.Messages.CertificateVerifier());
+        LedgerMachine machine = new(genesis, new Walrus.Core.Messages.CertificateVerifier());
         Assert.Equal((isOpen, true), (machine.IsActive(Feature.OpenNetwork), machine.IsActive(Feature.AssuredRenewals)));
         Assert.Equal(warns, run.Error.Contains("4 nodes share 35 shards", StringComparison.Ordinal));
     }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Walrus.Cli.Output;
 
-namespace Walrus.Cli.Tests.Output;
+namespace Walrus.Scenario.Tests.Cli.Output;
 
 /// <summary>This test runs in a separate process, because a trace records every request in the process.</summary>
 public sealed class RequestTraceTests

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Publishing;
+namespace Walrus.Scenario.Tests.Cli.Publishing;
 
 /// <summary>Tests site lifetimes. An epoch lasts one hour, so 30 days is far longer than the maximum storage period.</summary>
 public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.S3;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Support.S3;
 using Walrus.S3;
-using Walrus.S3.Tests;
 
-namespace Walrus.Cli.Tests.S3;
+namespace Walrus.Scenario.Tests.Cli.S3;
 
 public sealed class KeyCommandTests(Networks networks) : IDisposable
 {

@@ -1,11 +1,12 @@
 using System.Text.Json;
+using Walrus.Cli;
 using Walrus.Cli.S3;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.S3;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Support.S3;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.S3;
+namespace Walrus.Scenario.Tests.Cli.S3;
 
 public sealed class RewindCommandTests(Networks networks)
 {

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Walrus.Cli.S3;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.S3;
+namespace Walrus.Scenario.Tests.Cli.S3;
 
 public sealed class RewindPlanTests
 {

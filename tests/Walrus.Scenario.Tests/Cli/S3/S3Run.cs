@@ -1,9 +1,10 @@
 using System.Diagnostics;
+using Walrus.Cli;
 using Walrus.Cli.Output;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.S3;
+namespace Walrus.Scenario.Tests.Cli.S3;
 
 /// <summary>Runs <c>walrus s3</c> over real sockets.</summary>
 internal static class S3Run

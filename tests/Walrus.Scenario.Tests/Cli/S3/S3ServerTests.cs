@@ -2,10 +2,10 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Cli.Development;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.S3;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.S3;
+namespace Walrus.Scenario.Tests.Cli.S3;
 
 /// <summary>Tests the commands against a server process. There is only one test, because each server start takes several seconds.</summary>
 [Needs(Tool.Shell)]

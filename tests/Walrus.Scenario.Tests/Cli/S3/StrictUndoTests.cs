@@ -1,9 +1,9 @@
 using System.Text;
 using Walrus.Cli.S3;
-using Walrus.Cli.Tests.Support;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.Cli.Tests.S3;
+namespace Walrus.Scenario.Tests.Cli.S3;
 
 /// <summary>Tests what the root key may do to a bucket with undo, and the commands that do it when S3 refuses.</summary>
 public sealed class StrictUndoTests

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using Walrus.Cli.S3;
 using Walrus.Support.Servers;
 
-namespace Walrus.Cli.Tests.S3;
+namespace Walrus.Scenario.Tests.Cli.S3;
 
 public sealed class TrustBundleTests
 {

@@ -1,7 +1,7 @@
-using Walrus.Cli.Tests.Support;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.Cli.Tests.S3;
+namespace Walrus.Scenario.Tests.Cli.S3;
 
 public sealed class UndoChangeTests
 {

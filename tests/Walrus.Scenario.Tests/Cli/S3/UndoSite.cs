@@ -1,10 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Cli.Tests.Support;
-using Walrus.Grains.Time;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.S3;
+namespace Walrus.Scenario.Tests.Cli.S3;
 
 /// <summary>A network whose clock moves only when it is told to, with the bucket <c>photos</c> and a week of undo.</summary>
 internal sealed class UndoSite(WalrusNetwork network, TestBucket bucket) : IAsyncDisposable
@@ -18,7 +18,7 @@ internal sealed class UndoSite(WalrusNetwork network, TestBucket bucket) : IAsyn
     public static async Task<UndoSite> StartAsync(bool isStrict = true)
     {
         WalrusNetwork network = await WalrusNetwork.StartAsync(
-            new() { Nodes = 4, Shards = 10, LikeProduction = true, S3 = new() { HasStrictUndo = isStrict } });
+            new() { Nodes = 4, Shards = 10, LikeProduction = true, S3Settings = new() { HasStrictUndo = isStrict } });
         UndoSite site = new(network, await TestBucket.CreateAsync(network, "photos"));
         await network.WriteS3EnvironmentAsync(site._data.Path);
         await network.S3.SetUndoAsync("photos", TimeSpan.FromDays(7));

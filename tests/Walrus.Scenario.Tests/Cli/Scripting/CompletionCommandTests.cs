@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 
-namespace Walrus.Cli.Tests.Scripting;
+namespace Walrus.Scenario.Tests.Cli.Scripting;
 
 public sealed class CompletionCommandTests
 {

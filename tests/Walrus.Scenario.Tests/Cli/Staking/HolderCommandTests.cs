@@ -1,12 +1,12 @@
 using System.Net;
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Support.Ledgers;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Staking;
+namespace Walrus.Scenario.Tests.Cli.Staking;
 
 /// <summary>Tests the commands of holders and providers, on a network whose founders have small stakes.</summary>
 public sealed class HolderCommandTests : IAsyncLifetime

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Walrus.Cli.Tests.Support;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Testing;
 
-namespace Walrus.Cli.Tests.Staking;
+namespace Walrus.Scenario.Tests.Cli.Staking;
 
 public sealed class StakeCommandTests(LiveNetwork network)
 {

@@ -1,11 +1,13 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
+using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Scenario.Tests.Dashboard.Pages;
 
 public sealed class OverviewTests : BunitContext
 {

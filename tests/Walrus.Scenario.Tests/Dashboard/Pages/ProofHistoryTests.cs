@@ -4,19 +4,20 @@ using System.Text.Json;
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Cli.Tests.Support;
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Watching;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Health;
-using Walrus.Grains.History;
-using Walrus.Server.Tests.Disks;
+using Walrus.Network.Support.Cli.Support;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.History;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests.Pages;
+namespace Walrus.Scenario.Tests.Dashboard.Pages;
 
 /// <summary>Follows failed proofs and past epochs through the status, the metrics and the pages of a running network.</summary>
 public sealed class ProofHistoryTests : BunitContext

@@ -3,11 +3,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Dashboard;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
 using Walrus.Testing;
 
-namespace Walrus.Dashboard.Tests;
+namespace Walrus.Scenario.Tests.Dashboard.Watching;
 
 public sealed class NetworkWatchTests
 {

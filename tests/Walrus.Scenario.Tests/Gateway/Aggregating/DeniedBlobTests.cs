@@ -5,9 +5,10 @@ using Walrus.Core.Messages;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Scenario.Tests.Gateway.Aggregating;
 
 /// <summary>Tests that a blob that at least one honest node denies returns 451 for both reads and writes (HTTP API 4.2, 5.1).</summary>
 public sealed class DeniedBlobTests

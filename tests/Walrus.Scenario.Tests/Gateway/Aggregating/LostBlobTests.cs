@@ -2,12 +2,13 @@ using System.Net;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Gateway.Tests.Publishing;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Scenario.Tests.Gateway.Aggregating;
 
 /// <summary>Tests that blobs that were never certified, or are no longer certified, return 404 on every route (HTTP API 4.2).</summary>
 public sealed class LostBlobTests : IAsyncLifetime
@@ -34,7 +35,7 @@ public sealed class LostBlobTests : IAsyncLifetime
     {
         TestPublisher failing = new(_network, static request => Task.FromResult<HttpResponseMessage?>(
             request.Method == HttpMethod.Put ? new HttpResponseMessage(HttpStatusCode.BadRequest) : null));
-        await Assert.ThrowsAsync<Client.Writing.InsufficientConfirmationsException>(
+        await Assert.ThrowsAsync<Walrus.Client.Writing.InsufficientConfirmationsException>(
             () => failing.StoreAsync(GatewayFixture.Bytes(110, 500)));
         BlobObject registered = _network.Ledger.Read(
             machine => machine.OwnedObjects(failing.Account.Address).Select(machine.FindObject).OfType<BlobObject>().Single());

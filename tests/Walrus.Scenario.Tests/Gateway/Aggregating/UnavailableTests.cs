@@ -1,8 +1,9 @@
 using System.Net;
-using Walrus.Gateway.Tests.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Aggregating;
+namespace Walrus.Scenario.Tests.Gateway.Aggregating;
 
 /// <summary>Tests the responses to reads while nodes are down (HTTP API 4).</summary>
 public sealed class UnavailableTests : IAsyncLifetime

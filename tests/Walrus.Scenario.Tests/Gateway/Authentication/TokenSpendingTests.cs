@@ -5,12 +5,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Payments;
-using Walrus.Http;
-using Walrus.Server.Tests.Backups;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Runtime.Http;
+using Walrus.Scenario.Tests.Server.Backups;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Support.Servers;
 
-namespace Walrus.Gateway.Tests.Authentication;
+namespace Walrus.Scenario.Tests.Gateway.Authentication;
 
 public sealed class TokenSpendingTests(PostgresServer postgres)
 {

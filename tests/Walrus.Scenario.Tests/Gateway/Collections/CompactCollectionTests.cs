@@ -1,9 +1,10 @@
 using System.Net;
 using System.Net.Http.Headers;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Collections;
+namespace Walrus.Scenario.Tests.Gateway.Collections;
 
 public sealed class CompactCollectionTests
 {

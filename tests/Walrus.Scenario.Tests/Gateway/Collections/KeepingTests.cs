@@ -1,11 +1,12 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Gateway;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Collections;
+namespace Walrus.Scenario.Tests.Gateway.Collections;
 
 public sealed class KeepingTests
 {

@@ -1,7 +1,8 @@
 using System.Net.Http.Headers;
 using System.Text;
+using Walrus.Network.Support.Gateway.Documents;
 
-namespace Walrus.Gateway.Tests.Documents;
+namespace Walrus.Scenario.Tests.Gateway.Documents;
 
 /// <summary>Calls a gateway and validates every response against its OpenAPI document.</summary>
 internal sealed class ContractClient(HttpClient http, ApiContract contract)

@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Walrus.Core.Bcs;
-using Walrus.Gateway.Tests.LedgerApi;
-using Walrus.Gateway.Tests.Payments;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Gateway.LedgerApi;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Scenario.Tests.Gateway.Payments;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Documents;
+namespace Walrus.Scenario.Tests.Gateway.Documents;
 
 public sealed partial class DocumentedResponsesTests
 {
@@ -15,7 +15,7 @@ public sealed partial class DocumentedResponsesTests
     /// </summary>
     private async Task EndEpochAsync()
     {
-        ClockDriver clock = fixture.Network.Clock;
+        WalrusTestClock clock = fixture.Network.Clock;
         await clock.AdvanceAsync(TimeSpan.FromMinutes(58), Test);
         await _client.ReadAsync(200, $"/v1/challenges/{clock.Read().Epoch}");
         await clock.AdvanceEpochsAsync(1, Test);
@@ -31,7 +31,7 @@ public sealed partial class DocumentedResponsesTests
             "/v1/ledger/checkpoint", "/v1/ledger/events", "/v1/ledger/blocks/1",
             "/v1/ledger/genesis", $"/v1/ledger/handovers/{ended}", $"/v1/ledger/proofs/blobs/{blob.BlobId}", $"/v1/challenges/{ended}",
             "/v1/ledger/nodes", "/v1/network/status", "/v1/network/history", "/v1/ledger/members", "/v1/ledger/blocks?from=1",
-            $"/v1/ledger/accounts/{fixture.Network.Genesis.Nodes[0].Account}/stakes", "/v1/ledger/yields", "/v1/ledger/proposals",
+            $"/v1/ledger/accounts/{fixture.Network.LedgerGenesis.Nodes[0].Account}/stakes", "/v1/ledger/yields", "/v1/ledger/proposals",
         ];
         foreach (string path in paths)
         {

@@ -1,11 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
+using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
-using Walrus.Gateway.Tests.Authentication;
-using Walrus.Gateway.Tests.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Authentication;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Documents;
+namespace Walrus.Scenario.Tests.Gateway.Documents;
 
 public sealed partial class DocumentedResponsesTests
 {

@@ -1,11 +1,13 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Walrus.Core.Identifiers;
-using Walrus.Gateway.Tests.Publishing;
 using Walrus.Hosting.Gateway;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Documents;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Documents;
+namespace Walrus.Scenario.Tests.Gateway.Documents;
 
 /// <summary>Calls every documented operation on a running network, and triggers every response that a client can cause.</summary>
 public sealed partial class DocumentedResponsesTests(GatewayFixture fixture) : IClassFixture<GatewayFixture>

@@ -10,15 +10,16 @@ using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Signatures;
-using Walrus.Gateway.Tests.Publishing;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Evm;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Evm;
+namespace Walrus.Scenario.Tests.Gateway.Evm;
 
 public sealed class EvmProofTests
 {

@@ -2,9 +2,10 @@ using System.Text.Json;
 using Walrus.Core.Hashing;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Checkpoints;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Evm;
+namespace Walrus.Scenario.Tests.Gateway.Evm;
 
 /// <summary>Helpers for requesting proofs from a test network.</summary>
 internal static class EvmRoutes
@@ -38,7 +39,7 @@ internal static class EvmRoutes
         network.Ledger.Read(static machine => CommitteeRoster.Of(machine.CurrentCommittee));
 
     public static ulong? Verify(this WalrusNetwork network, JsonElement answer, Bytes32 node) =>
-        new ProofVerifier(network.Genesis, network.Roster()).Verify(answer.Hex("proof"), node, network.Now());
+        new ProofVerifier(network.LedgerGenesis, network.Roster()).Verify(answer.Hex("proof"), node, network.Now());
 
     private static async Task<JsonElement> ReadAsync(Task<HttpResponseMessage> request, int status)
     {

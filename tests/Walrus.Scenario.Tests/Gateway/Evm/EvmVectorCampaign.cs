@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Evm;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Evm;
+namespace Walrus.Scenario.Tests.Gateway.Evm;
 
 /// <summary>
 /// Records proofs from running networks in <c>artifacts/evm.json</c>. The contracts suite then checks these proofs on two EVMs. The regular

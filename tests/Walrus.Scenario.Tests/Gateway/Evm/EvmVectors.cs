@@ -6,7 +6,7 @@ using Walrus.Ledger.Evm;
 using Walrus.Ledger.Networks;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Evm;
+namespace Walrus.Scenario.Tests.Gateway.Evm;
 
 /// <summary>Records a running network's inputs for contracts, in the format of <c>tests/vectors/evm.json</c>.</summary>
 internal sealed class EvmVectors(string name, WalrusNetwork network)
@@ -58,7 +58,7 @@ internal sealed class EvmVectors(string name, WalrusNetwork network)
     /// <summary>Adds arbitrary bytes as a proof, and records and returns the C# verifier's result.</summary>
     public ulong? Add(string title, byte[] proof, Bytes32 root, BlobId? one, ulong now)
     {
-        ulong? until = new ProofVerifier(network.Genesis, network.Roster()).Verify(proof, one?.Leaf() ?? root, now);
+        ulong? until = new ProofVerifier(network.LedgerGenesis, network.Roster()).Verify(proof, one?.Leaf() ?? root, now);
         _proofs.Add(new
         {
             Name = title,
@@ -87,8 +87,8 @@ internal sealed class EvmVectors(string name, WalrusNetwork network)
     {
         Name = name,
         Nodes = network.Nodes.Count,
-        Network = $"{NetworkId.Of(network.Genesis)}",
-        network.Genesis.EpochDurationMs,
+        Network = $"{NetworkId.Of(network.LedgerGenesis)}",
+        network.LedgerGenesis.EpochDurationMs,
         network.Roster().Certifying.Shards,
         _start.Now,
         _start.Checkpoint,

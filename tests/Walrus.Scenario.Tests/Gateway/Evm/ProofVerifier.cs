@@ -7,7 +7,7 @@ using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Evm;
 using Walrus.Ledger.Networks;
 
-namespace Walrus.Gateway.Tests.Evm;
+namespace Walrus.Scenario.Tests.Gateway.Evm;
 
 /// <summary>Verifies a proof with the ledger's own certificate verifier. The contract must produce the same result.</summary>
 internal sealed class ProofVerifier(Genesis genesis, CommitteeRoster roster)

@@ -3,16 +3,17 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
+using Walrus.Gateway;
 using Walrus.Gateway.Payments;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Gateway;
-using Walrus.Http;
 using Walrus.Ledger.Errors;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Http;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Scenario.Tests.Gateway.Payments;
 
 /// <summary>Tests a gateway's payment accounting in isolation, on the shared network's ledger.</summary>
 [Collection(PaidCollection.Name)]

@@ -1,8 +1,9 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Scenario.Tests.Gateway.Payments;
 
 /// <summary>Tests that accepted vouchers are settled even if the gateway stops or crashes.</summary>
 public sealed class GatewayCrashTests
@@ -42,8 +43,8 @@ public sealed class GatewayCrashTests
         Address gateway = PaidNetwork.GatewayOf(network);
         await network.Cluster.StopSiloAsync(network.Cluster.Silos[0]);
 
-        Walrus.Grains.Ledger.LedgerReplica elsewhere =
-            (Walrus.Grains.Ledger.LedgerReplica)network.Services(1).GetService(typeof(Walrus.Grains.Ledger.LedgerReplica))!;
+        Walrus.Runtime.Replication.Replica.LedgerReplica elsewhere =
+            (Walrus.Runtime.Replication.Replica.LedgerReplica)network.Services(1).GetService(typeof(Walrus.Runtime.Replication.Replica.LedgerReplica))!;
         await elsewhere.CatchUpAsync(TestContext.Current.CancellationToken);
         Assert.Equal(1000ul, elsewhere.Read(machine => machine.FindChannel(reader.Account.Address, gateway))?.SettledBytes);
     }

@@ -1,10 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Gateway;
 using Walrus.Gateway.Payments;
 using Walrus.Ledger.Committees;
+using Walrus.Network.Support.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Scenario.Tests.Gateway.Payments;
 
 /// <summary>A network whose nodes have voted for a nonzero read price.</summary>
 internal static class PaidNetwork

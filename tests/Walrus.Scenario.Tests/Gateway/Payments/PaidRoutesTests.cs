@@ -2,9 +2,10 @@ using System.Net;
 using Walrus.Client.Http;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
-using Walrus.Gateway.Tests.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Scenario.Tests.Gateway.Payments;
 
 /// <summary>Tests that bytes cost the same on every route, and that <c>HEAD</c> requests are free.</summary>
 [Collection(PaidCollection.Name)]
@@ -87,7 +88,7 @@ public sealed class PaidRoutesTests(PaidFixture fixture)
             return route.Replace("{compact}", $"{compact}", StringComparison.Ordinal);
         }
 
-        Testing.StoredBlob blob = await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(route.Length, 3_000), epochs: 20);
+        StoredBlob blob = await fixture.Network.Client.StoreAsync(GatewayFixture.Bytes(route.Length, 3_000), epochs: 20);
         return route.Replace("{blob}", blob.BlobId.ToString(), StringComparison.Ordinal)
             .Replace("{object}", blob.Object?.ToString(), StringComparison.Ordinal);
     }

@@ -3,7 +3,7 @@ using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Errors;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Scenario.Tests.Gateway.Payments;
 
 /// <summary>Tests the paying client against a gateway that charges for reads.</summary>
 [Collection(PaidCollection.Name)]

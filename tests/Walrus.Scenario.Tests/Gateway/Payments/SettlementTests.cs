@@ -8,7 +8,7 @@ using Walrus.Ledger.Errors;
 using Walrus.Ledger.Events;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Scenario.Tests.Gateway.Payments;
 
 [Collection(PaidCollection.Name)]
 public sealed class SettlementTests(PaidFixture fixture)

@@ -8,7 +8,7 @@ using Walrus.Ledger.Networks;
 using Walrus.Ledger.Reads;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Scenario.Tests.Gateway.Payments;
 
 /// <summary>A reader that signs its vouchers manually.</summary>
 internal sealed class TestReader

@@ -7,7 +7,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Networks;
 
-namespace Walrus.Gateway.Tests.Payments;
+namespace Walrus.Scenario.Tests.Gateway.Payments;
 
 [Collection(PaidCollection.Name)]
 public sealed class VoucherRefusalTests(PaidFixture fixture)
@@ -107,7 +107,7 @@ public sealed class VoucherRefusalTests(PaidFixture fixture)
         foreach (TestReader other in await Task.WhenAll(
             Enumerable.Range(0, 7).Select(_ => TestReader.StartAsync(fixture.Network, deposit: 10_000))))
             Assert.Equal(bytes, (await other.ReadAsync(blob, other.Sign(3000))).Bytes);
-        foreach (Testing.WalrusTestNode node in fixture.Network.Nodes.Take(8))
+        foreach (Walrus.Testing.WalrusTestNode node in fixture.Network.Nodes.Take(8))
             await node.StopAsync();
         try
         {
@@ -116,7 +116,7 @@ public sealed class VoucherRefusalTests(PaidFixture fixture)
         }
         finally
         {
-            foreach (Testing.WalrusTestNode node in fixture.Network.Nodes.Take(8))
+            foreach (Walrus.Testing.WalrusTestNode node in fixture.Network.Nodes.Take(8))
                 await node.StartAsync();
         }
 

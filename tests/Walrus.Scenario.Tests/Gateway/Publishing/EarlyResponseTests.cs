@@ -1,9 +1,11 @@
 using Walrus.Client.Writing;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Publishing;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Scenario.Tests.Gateway.Publishing;
 
 /// <summary>
 /// The gateway responds as soon as the blob is certified. The blob must stay readable even if the rest of the upload fails.

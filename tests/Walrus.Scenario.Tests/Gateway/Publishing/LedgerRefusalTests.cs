@@ -2,12 +2,13 @@ using System.Net;
 using System.Reflection;
 using Walrus.Client.Http;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Errors;
+using Walrus.Network.Support.Gateway;
+using Walrus.Runtime.Accounts;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Scenario.Tests.Gateway.Publishing;
 
 /// <summary>Tests that a transaction that the ledger rejects is reported with its reason, never as a generic failure.</summary>
 public sealed class LedgerRefusalTests

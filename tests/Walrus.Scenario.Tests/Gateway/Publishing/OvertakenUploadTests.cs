@@ -1,12 +1,14 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Ledger;
-using Walrus.Http;
 using Walrus.Ledger.Committees;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
+using Walrus.Runtime.Http;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Publishing;
+namespace Walrus.Scenario.Tests.Gateway.Publishing;
 
 /// <summary>Tests that an upload that spans an epoch change is certified by the next committee and paid for only once.</summary>
 public sealed class OvertakenUploadTests
@@ -102,7 +104,7 @@ public sealed class OvertakenUploadTests
         byte[] bytes = GatewayFixture.Bytes(22, Length);
         TestPublisher failing = new(network, static request => Task.FromResult<HttpResponseMessage?>(
             request.Method == HttpMethod.Put ? new HttpResponseMessage(System.Net.HttpStatusCode.BadRequest) : null));
-        await Assert.ThrowsAsync<Client.Writing.InsufficientConfirmationsException>(() => failing.StoreAsync(bytes, epochs: 1));
+        await Assert.ThrowsAsync<Walrus.Client.Writing.InsufficientConfirmationsException>(() => failing.StoreAsync(bytes, epochs: 1));
         TestPublisher publisher =
             PublisherWithChangeAt(network, Moment.SomeConfirmed, static network => network.Clock.AdvanceEpochsAsync(1, Test));
         PublishOutcome.NewlyCreated created =

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Walrus.Client.Collections;
 using Walrus.Gateway.Websites;
 
-namespace Walrus.Gateway.Tests.Websites;
+namespace Walrus.Scenario.Tests.Gateway.Websites;
 
 /// <summary>Compares generated rules with npm's <c>netlify-redirector</c>, which is Netlify's own matcher.</summary>
 [Needs(Tool.NetlifyRedirector)]

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Blobs;
+namespace Walrus.Scenario.Tests.Grains.Blobs;
 
 /// <summary>This test takes over a minute, because Orleans uses the real clock to deactivate idle grains.</summary>
 [Suite(Suite.Epochs)]

@@ -1,14 +1,14 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
-using Walrus.Ledger.Journals;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Scenario.Tests.Grains.Epochs;
 
 /// <summary>Computes account balances from only the genesis, the transaction costs and the events.</summary>
 internal sealed class AccountStatements

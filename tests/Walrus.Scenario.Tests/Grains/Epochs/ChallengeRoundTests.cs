@@ -1,17 +1,17 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.Placement;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Contracts.Epochs;
 using Walrus.Grains.Epochs;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Challenges;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Challenges;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Scenario.Tests.Runtime.Challenges;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Scenario.Tests.Grains.Epochs;
 
 public sealed class ChallengeRoundTests
 {
@@ -34,7 +34,7 @@ public sealed class ChallengeRoundTests
         founder.GetRequiredService<ChallengePace>().OpensHere = true;
         Task advancing = network.Clock.AdvanceEpochsAsync(1, Test);
         await Until("a round is pending", () => network.Ledger.Read(PendingRound.Find) is not null);
-        ChallengeChain chain = ChallengeChain.Of(founder.GetRequiredService<ProcessAccount>().Account, network.Genesis.Name);
+        ChallengeChain chain = ChallengeChain.Of(founder.GetRequiredService<ProcessAccount>().Account, network.LedgerGenesis.Name);
         Bytes32 preimage = chain.Preimage(new Epoch(2), round: 0)!.Value;
 
         Assert.False(await OpenAsync(ChallengeChain.Hash(preimage, times: 1)));

@@ -1,20 +1,20 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Subsidies;
+using Walrus.Node.Challenges;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Storage.Journals;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Scenario.Tests.Grains.Epochs;
 
 /// <summary>
 /// Tests a process whose clock is ahead, so that it submits its steps too early. Each attempt aborts, which produces a block.

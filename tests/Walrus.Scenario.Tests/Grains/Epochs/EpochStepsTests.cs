@@ -1,13 +1,13 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Epochs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Events;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Scenario.Tests.Grains.Epochs;
 
 /// <summary>Verifies that each step of an epoch happens exactly once, despite racing drivers and lost silos.</summary>
 public sealed class EpochStepsTests

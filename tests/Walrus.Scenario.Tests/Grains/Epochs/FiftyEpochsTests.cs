@@ -1,13 +1,13 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Accounts;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Scenario.Tests.Grains.Epochs;
 
 /// <summary>Runs a network for fifty epochs while its stake, committee and blobs change.</summary>
 public sealed class FiftyEpochsTests
@@ -50,7 +50,7 @@ public sealed class FiftyEpochsTests
             () => network.Ledger.Read(static machine =>
                 machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)?.LastSyncDone >= machine.Epoch)));
         LedgerMachine replayed =
-            await AccountStatements.CheckAsync(network.Journal, new LedgerMachine(network.Genesis, new CertificateVerifier()));
+            await AccountStatements.CheckAsync(network.Journal, new LedgerMachine(network.LedgerGenesis, new CertificateVerifier()));
         await network.Ledger.CatchUpAsync();
         Assert.Equal(network.Ledger.Read(static machine => machine.StateHash()), replayed.StateHash());
     }

@@ -6,7 +6,7 @@ using Walrus.Ledger.Journals;
 using Walrus.Storage.Journals;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Scenario.Tests.Grains.Epochs;
 
 internal static class JournalEvents
 {
@@ -14,7 +14,7 @@ internal static class JournalEvents
     public static async Task<List<EventBody>> ReadAsync(WalrusNetwork network)
     {
         List<EventBody> events = [];
-        LedgerMachine machine = new(network.Genesis, new CertificateVerifier());
+        LedgerMachine machine = new(network.LedgerGenesis, new CertificateVerifier());
         await foreach (JournalRecord record in network.Journal.ReadAsync(0))
         {
             if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended { Block: { Header.Height: > 0 } block })

@@ -1,12 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Epochs;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Events;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Ordering;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Scenario.Tests.Grains.Epochs;
 
 /// <summary>Tests a network whose shard transfers take too long (control plane 4.4).</summary>
 public sealed class OverdueSyncTests

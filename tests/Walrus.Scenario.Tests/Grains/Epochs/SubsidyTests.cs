@@ -1,17 +1,17 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Subsidies;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Scenario.Tests.Grains.Epochs;
 
 /// <summary>Verifies that subsidies are paid in every epoch (control plane 2.9).</summary>
 public sealed class SubsidyTests

@@ -1,12 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.Placement;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Epochs;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Epochs;
+namespace Walrus.Scenario.Tests.Grains.Epochs;
 
 public sealed class UnfundedProcessTests
 {

@@ -2,16 +2,16 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Scenario.Tests.Grains.Ledger;
 
 public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<NetworkFixture>
 {
@@ -117,7 +117,7 @@ public sealed class LedgerGrainTests(NetworkFixture fixture) : IClassFixture<Net
     private LedgerSubmission Sign(Ed25519Account sender, ulong nonce, Address receiver, ulong amount)
     {
         SignedTransaction signed = new TransactionBuilder().Add(new TransferWal(receiver, amount))
-            .Sign(_network.Genesis.ComputeNetworkId(), sender, nonce, new Epoch(2));
+            .Sign(_network.LedgerGenesis.ComputeNetworkId(), sender, nonce, new Epoch(2));
         return new LedgerSubmission(signed.ToBytes());
     }
 

@@ -1,8 +1,9 @@
 using System.Net;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Scenario.Tests.Grains.Networks;
 
 public sealed class NodeLossTests
 {

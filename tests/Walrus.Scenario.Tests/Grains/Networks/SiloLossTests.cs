@@ -2,10 +2,11 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
 using Walrus.Ledger;
 using Walrus.Ledger.Journals;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Storage.Journals;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Scenario.Tests.Grains.Networks;
 
 public sealed class SiloLossTests
 {
@@ -55,7 +56,7 @@ public sealed class SiloLossTests
     {
         await network.Ledger.CatchUpAsync(TestContext.Current.CancellationToken);
         (ulong height, string live) = network.Ledger.Read(static machine => (machine.Head.Height, machine.StateHash().ToString()));
-        LedgerMachine again = new(network.Genesis, new CertificateVerifier(new BlsAggregateVerifier()));
+        LedgerMachine again = new(network.LedgerGenesis, new CertificateVerifier(new BlsAggregateVerifier()));
         await foreach (JournalRecord record in network.Journal.ReadAsync(0, TestContext.Current.CancellationToken))
         {
             if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended { Block: var block }

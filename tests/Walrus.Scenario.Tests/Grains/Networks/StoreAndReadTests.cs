@@ -1,8 +1,9 @@
-using Walrus.Grains.Contracts.Nodes;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Contracts;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks;
+namespace Walrus.Scenario.Tests.Grains.Networks;
 
 public sealed class StoreAndReadTests(NetworkFixture fixture) : IClassFixture<NetworkFixture>
 {

@@ -1,15 +1,16 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Upgrades;
+namespace Walrus.Scenario.Tests.Grains.Upgrades;
 
 public sealed class ReleasedExceptionNamesTests
 {
     [Fact]
-    public async Task Exceptions_travel_between_silos_under_the_assembly_name_of_release_1_2()
+    public async Task Exceptions_travel_between_silos_under_the_names_of_release_1_6()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 4 });
         Serializer serializer = network.Services(0).GetRequiredService<Serializer>();

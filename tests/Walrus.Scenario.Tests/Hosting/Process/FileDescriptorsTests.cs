@@ -1,7 +1,7 @@
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Transport;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Process;
 
 public sealed class FileDescriptorsTests
 {

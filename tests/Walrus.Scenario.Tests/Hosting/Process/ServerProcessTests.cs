@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Process;
 
 public sealed class ServerProcessTests
 {

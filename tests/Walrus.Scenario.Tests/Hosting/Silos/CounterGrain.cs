@@ -1,4 +1,4 @@
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Silos;
 
 public sealed class CounterGrain([PersistentState("counter")] IPersistentState<CounterState> state)
     : Grain, ICounterGrain, IRemindable

@@ -1,7 +1,8 @@
 using Orleans.TestingHost;
 using Walrus.Hosting.Silos;
+using Walrus.Network.Support.Hosting.Orleans;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Silos;
 
 /// <summary>Checks that problems with the grain state file never prevent a server from working.</summary>
 public sealed class GrainStateFileTests : IDisposable

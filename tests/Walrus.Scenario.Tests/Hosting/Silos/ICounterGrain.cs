@@ -1,4 +1,4 @@
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Silos;
 
 /// <summary>A grain with state and a reminder, which tests use to check where these are persisted.</summary>
 [Alias("walrus.tests.ICounterGrain")]

@@ -7,8 +7,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Core.Signatures;
 using Walrus.Hosting.Silos;
+using Walrus.Network.Support.Hosting.Orleans;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Silos;
 
 /// <summary>A silo sends a preamble on every connection that it accepts, so receiving a byte shows that a peer was admitted.</summary>
 public sealed class MemberTlsTests : IDisposable

@@ -2,8 +2,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Storage;
 using Orleans.TestingHost;
 using Walrus.Hosting.Silos;
+using Walrus.Network.Support.Hosting.Orleans;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Silos;
 
 public sealed class OneWriterGrainStorageTests
 {

@@ -3,11 +3,11 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Microsoft.Extensions.Hosting;
-using Walrus.Client.Founding;
 using Walrus.Core.Signatures;
 using Walrus.Hosting.Silos;
+using Walrus.Ledger.Founding;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Silos;
 
 /// <summary>A silo sends a preamble on every connection that it accepts, so receiving a byte shows that a peer was admitted.</summary>
 public sealed class SiloTlsTests

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
+using Walrus.Network.Support.Hosting.Orleans;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Silos;
 
 public sealed class SqliteRemindersTests
 {

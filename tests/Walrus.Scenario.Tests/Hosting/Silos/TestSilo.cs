@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Configuration;
 using Orleans.TestingHost;
+using Walrus.Hosting.Silos;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Scenario.Tests.Hosting.Silos;
 
 /// <summary>
 /// Starts one silo with the providers from <see cref="OrleansDefaults"/>, which store their data in a folder or in memory.

@@ -6,13 +6,13 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Support.Servers;
 
-namespace Walrus.Hosting.Tests.Tls;
+namespace Walrus.Scenario.Tests.Hosting.Tls;
 
 [LinuxOnly]
 public sealed class ListenerTlsTests : IDisposable

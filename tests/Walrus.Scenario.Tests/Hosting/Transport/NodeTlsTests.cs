@@ -9,12 +9,12 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Hosting.Tests.Transport;
+namespace Walrus.Scenario.Tests.Hosting.Transport;
 
 /// <summary>Tests a node's TLS listener and the clients that pin its key, over real sockets.</summary>
 public sealed class NodeTlsTests : IAsyncDisposable

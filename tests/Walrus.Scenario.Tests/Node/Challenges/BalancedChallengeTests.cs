@@ -1,11 +1,11 @@
 using Walrus.Core.Identifiers;
-using Walrus.Gateway.Tests;
-using Walrus.Grains.Tests.Challenges;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Events;
+using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Scenario.Tests.Runtime.Challenges;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Node.Challenges;
 
 public sealed class BalancedChallengeTests
 {

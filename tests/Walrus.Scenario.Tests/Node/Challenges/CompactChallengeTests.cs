@@ -4,17 +4,19 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Merkle;
 using Walrus.Core.Slivers;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Tests.Challenges;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Events;
-using Walrus.Node.Tests.Healing;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Scenario.Tests.Node.Healing;
+using Walrus.Scenario.Tests.Runtime.Challenges;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Node.Challenges;
 
 /// <summary>Ten nodes hold 31 shards. The last node keeps its slivers on a simulated hard disk.</summary>
 public sealed class CompactChallengeTests : IAsyncLifetime

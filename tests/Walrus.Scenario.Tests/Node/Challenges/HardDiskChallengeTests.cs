@@ -2,14 +2,17 @@ using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Challenges;
 using Walrus.Ledger.Challenges;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Challenges;
+using Walrus.Node.Challenges;
+using Walrus.Runtime.Challenges;
+using Walrus.Scenario.Tests.Node.Support;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Ledgers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Node.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Node.Challenges;
 
 /// <summary>
 /// Runs a real store on a simulated hard disk. The disk has no cache, so the time for a sample is the sum of its blobs' times.

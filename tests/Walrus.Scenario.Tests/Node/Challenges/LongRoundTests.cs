@@ -1,23 +1,23 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Client.Founding;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
+using Walrus.Ledger.Founding;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Challenges;
-using Walrus.Node.Tests.Support;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Ordering;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Ledgers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Node.Challenges;
 
 /// <summary>Tests long challenge rounds. A test network's clock is frozen, so a round lasts until the test advances the clock.</summary>
 public sealed class LongRoundTests

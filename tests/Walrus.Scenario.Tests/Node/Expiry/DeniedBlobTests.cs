@@ -3,14 +3,14 @@ using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Nodes;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Expiry;
+namespace Walrus.Scenario.Tests.Node.Expiry;
 
 /// <summary>Tests that every node deletes a blob that is denied network-wide, and rejects requests for it (control plane 1.10).</summary>
 public sealed class DeniedBlobTests

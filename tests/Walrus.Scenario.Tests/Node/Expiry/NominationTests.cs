@@ -1,17 +1,19 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Node.Expiry;
-using Walrus.Node.Tests.Support;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Scenario.Tests.Node.Support;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Disks;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Expiry;
+namespace Walrus.Scenario.Tests.Node.Expiry;
 
 /// <summary>
 /// Tests that the index only suggests blobs for deletion, and that each deletion is confirmed against an up-to-date ledger. Most of these

@@ -1,9 +1,9 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Expiry;
+namespace Walrus.Scenario.Tests.Node.Expiry;
 
 /// <summary>
 /// Tests that nodes delete expired and deleted blobs, but keep unknown blobs for a while in case a newer ledger is restored.

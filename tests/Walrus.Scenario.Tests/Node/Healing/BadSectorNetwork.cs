@@ -1,10 +1,12 @@
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Slivers.Log;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>
 /// A network of four nodes and 31 shards, with scrubbing off. Tests can make sectors of the first node's disk unreadable.

@@ -7,13 +7,15 @@ using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Contents;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Healing;
-using Walrus.Server.Tests.Disks;
+using Walrus.Node.Healing.Compact;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>Ten nodes hold 31 shards, so compact blobs survive the loss of any three nodes, but not of four.</summary>
 public sealed class CompactHealingTests : IAsyncLifetime

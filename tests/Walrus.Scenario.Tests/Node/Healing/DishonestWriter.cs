@@ -10,12 +10,14 @@ using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Recovery;
 using Walrus.Core.Slivers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Support.Blobs;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>
 /// Stores and certifies a blob in which one primary sliver is inconsistent with the other slivers. Each sliver is valid on its own.

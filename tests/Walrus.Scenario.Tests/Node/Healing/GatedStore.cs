@@ -3,7 +3,7 @@ using System.Reflection;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>An in-memory store that records per-blob calls, and lets a test block or fail the repair of a blob.</summary>
 public class GatedStore : DispatchProxy

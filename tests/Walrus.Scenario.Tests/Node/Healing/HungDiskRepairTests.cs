@@ -1,11 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Healing;
-using Walrus.Server.Tests.Disks;
+using Walrus.Runtime.Nodes;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 [LinuxOnly]
 public sealed class HungDiskRepairTests : IAsyncDisposable

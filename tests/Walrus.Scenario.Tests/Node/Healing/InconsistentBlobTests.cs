@@ -6,15 +6,17 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Recovery;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Healing;
+using Walrus.Node.Healing.Compact;
 using Walrus.Node.Recovery;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>
 /// Tests that the node that detects a dishonestly encoded blob proves the inconsistency, and all nodes delete the blob (control plane 6.3).

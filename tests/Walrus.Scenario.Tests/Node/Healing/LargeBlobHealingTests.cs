@@ -6,16 +6,19 @@ using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Grains;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Healing;
+using Walrus.Node.Healing.Compact;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>
 /// Limits repairs to 100 KB of memory, so that a 1 MB blob must be healed in pieces. The network has four nodes and 31 shards.

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 public sealed class NodeHealerTests
 {

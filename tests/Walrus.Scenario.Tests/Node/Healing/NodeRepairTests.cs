@@ -4,19 +4,20 @@ using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Queries;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Node.Challenges;
 using Walrus.Node.Healing;
 using Walrus.Node.Lifecycle;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 public sealed class NodeRepairTests : IAsyncDisposable
 {

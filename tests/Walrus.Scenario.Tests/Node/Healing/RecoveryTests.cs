@@ -4,12 +4,12 @@ using Walrus.Client.Reading;
 using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>Tests that nodes recover lost slivers from other nodes with little traffic, and then serve them again.</summary>
 public sealed class RecoveryTests
@@ -57,7 +57,7 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData(NodeFaultKind.Lie)]
     [InlineData(NodeFaultKind.Slow)]
-    public async Task Dishonest_or_slow_nodes_do_not_prevent_healing(NodeFaultKind kind)
+    internal async Task Dishonest_or_slow_nodes_do_not_prevent_healing(NodeFaultKind kind)
     {
         await using WalrusNetwork network = await StartAsync(seed: 42);
         StoredBlob[] blobs = [.. await NodeMonitor.StoreAsync(network, 150_000, 150_001)];

@@ -1,14 +1,15 @@
 using Walrus.Client.Work;
 using Walrus.Core.Challenges;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Challenges;
-using Walrus.Server.Tests.Disks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Node.Challenges;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>Tests that a node reports damage and heals the blob, whichever kind of read finds the damage. Scrubbing is off.</summary>
 public sealed class ReportedDamageTests : IAsyncLifetime

@@ -1,12 +1,12 @@
 using System.Text.Json;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Tests.Networks;
-using Walrus.Hosting.Nodes;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Node.Healing;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>Tests that the scrub finds and repairs corrupted data even if no client reads it.</summary>
 public sealed class ScrubTests

@@ -1,16 +1,20 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Committees;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Node.Healing;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Scenario.Tests.Node.Support;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>Tests that a node reports its shards as complete only when a power failure can no longer take their slivers.</summary>
 public sealed class UnsyncedSliverTests : IAsyncDisposable

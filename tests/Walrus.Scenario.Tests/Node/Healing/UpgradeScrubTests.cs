@@ -1,13 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Nodes;
-using Walrus.Hosting.Nodes;
-using Walrus.Server.Tests.Disks;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Node.Tests.Healing;
+namespace Walrus.Scenario.Tests.Node.Healing;
 
 /// <summary>Tests that the first start after an upgrade scrubs every store, because releases before 1.4 may have lost writes.</summary>
 [LinuxOnly]

@@ -1,15 +1,15 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Bcs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.History;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Lifecycle;
+namespace Walrus.Scenario.Tests.Node.Lifecycle;
 
 public sealed class BookmarkTests
 {

@@ -7,17 +7,18 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Committees;
 using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Node.Healing;
 using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Lifecycle;
+namespace Walrus.Scenario.Tests.Node.Lifecycle;
 
 /// <summary>
 /// Tests that a node reports the problems that prevent it from working or being paid. The network's epochs last a minute.

@@ -1,12 +1,13 @@
-using Walrus.Grains.Jobs;
-using Walrus.Hosting.Nodes;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Expiry;
-using Walrus.Node.Tests.Support;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Scenario.Tests.Node.Support;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Lifecycle;
+namespace Walrus.Scenario.Tests.Node.Lifecycle;
 
 /// <summary>
 /// Tests that an idle node's work does not grow with its data. Audits and scrubs are rate-limited, and finish before measuring starts.

@@ -1,15 +1,17 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Expiry;
 using Walrus.Node.Lifecycle;
-using Walrus.Node.Tests.Support;
+using Walrus.Runtime.Contracts;
+using Walrus.Scenario.Tests.Node.Support;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Slivers.Log;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Lifecycle;
+namespace Walrus.Scenario.Tests.Node.Lifecycle;
 
 /// <summary>Tests that a node trusts its saved cursors only with the store that they were saved for.</summary>
 public sealed class SavedCursorTests

@@ -2,14 +2,15 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger.Blocks;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Lifecycle;
+namespace Walrus.Scenario.Tests.Node.Lifecycle;
 
 /// <summary>Tests that a stopped node signs nothing, even if it was stopped in the middle of its work.</summary>
 public sealed class StoppedNodeTests : IAsyncLifetime

@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Gateway.Administration;
-using Walrus.Node.Tests.Support;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Lifecycle;
+namespace Walrus.Scenario.Tests.Node.Lifecycle;
 
 /// <summary>Tests the case in which another program takes a node's port while the node is drained.</summary>
 public sealed class TakenPortTests

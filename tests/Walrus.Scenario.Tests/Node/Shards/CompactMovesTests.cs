@@ -2,15 +2,16 @@ using System.Buffers;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes.Shards;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Nodes;
-using Walrus.Node.Healing;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Node.Healing.Compact;
+using Walrus.Node.Shards;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 using NodeVotes = Walrus.Ledger.Committees.NodeVotes;
 
-namespace Walrus.Node.Tests.Shards;
+namespace Walrus.Scenario.Tests.Node.Shards;
 
 public sealed class CompactMovesTests
 {

@@ -1,15 +1,17 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
-using Walrus.Server.Tests.Disks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Node.Shards;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Shards;
+namespace Walrus.Scenario.Tests.Node.Shards;
 
 public sealed class FullOwnerTests
 {
@@ -34,7 +36,7 @@ public sealed class FullOwnerTests
         (WalrusTestNode full, WalrusTestNode former) = (network.Nodes[0], network.Nodes[4]);
         _isFull = true;
         ulong firstStake = (ulong)(network.Nodes.Count + former.Index);
-        await former.SubmitAsync(new RequestWithdrawal(ObjectIds.Derive(NetworkId.Of(network.Genesis).Bytes, firstStake)));
+        await former.SubmitAsync(new RequestWithdrawal(ObjectIds.Derive(NetworkId.Of(network.LedgerGenesis).Bytes, firstStake)));
         await PassEpochAsync();
         ShardIndex gained = NodeMonitor.HealerOf(full).Repair.Plan.Gained.Single();
 

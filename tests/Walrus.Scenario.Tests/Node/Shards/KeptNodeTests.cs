@@ -1,10 +1,11 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Shards;
+namespace Walrus.Scenario.Tests.Node.Shards;
 
 /// <summary>Tests how a network with production rules handles a host that stays offline.</summary>
 public sealed class KeptNodeTests

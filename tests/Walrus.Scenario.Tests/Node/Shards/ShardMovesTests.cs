@@ -4,14 +4,15 @@ using Walrus.Client.Recovery;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Committees;
-using Walrus.Node.Tests.Healing;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Scenario.Tests.Node.Healing;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Shards;
+namespace Walrus.Scenario.Tests.Node.Shards;
 
 /// <summary>Tests that shards move to their new owners regardless of how the previous owners behave (control plane 5).</summary>
 public sealed class ShardMovesTests
@@ -44,7 +45,7 @@ public sealed class ShardMovesTests
             await NodeMonitor.AssertServesAsync(network, Newcomer, blob.BlobId);
         NodeReport report = await network.Nodes[Newcomer].ReportAsync();
         Assert.Equal(("Active", 0), (report.Status, report.Backlog));
-        Assert.All(report.Shards, static shard => Assert.Equal(Grains.Contracts.Slivers.ShardStatus.Ready, shard.Status));
+        Assert.All(report.Shards, static shard => Assert.Equal(Walrus.Runtime.Contracts.ShardStatus.Ready, shard.Status));
     }
 
     [Fact]

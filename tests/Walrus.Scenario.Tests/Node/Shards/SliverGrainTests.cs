@@ -2,15 +2,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Buffers;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Slivers;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Node.Shards;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Shards;
+namespace Walrus.Scenario.Tests.Node.Shards;
 
 public sealed class SliverGrainTests : IAsyncLifetime
 {

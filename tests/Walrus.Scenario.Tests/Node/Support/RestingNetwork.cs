@@ -1,19 +1,23 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Expiry;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Node.Tests.Support;
+namespace Walrus.Scenario.Tests.Node.Support;
 
 /// <summary>A network whose first node has an embedded store, which tests change between starts. It accepts any certificate.</summary>
 internal sealed class RestingNetwork : IAsyncDisposable, IAggregateVerifier

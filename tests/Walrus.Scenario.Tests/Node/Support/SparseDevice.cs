@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Node.Tests.Support;
+namespace Walrus.Scenario.Tests.Node.Support;
 
 /// <summary>An in-memory device with sparse files, so that a real store can hold gigabytes of zero-filled slivers.</summary>
 internal sealed class SparseDevice : IStorageDevice

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Installing;
 
 /// <summary>Runs an application from the packages under each supported version of Aspire, as its developer and its tests would.</summary>
 [Collection("One at a time")]

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Installing;
 
 /// <summary>
 /// Installs the packages from a local feed, and runs the manual's examples for each of the four kinds of user, plus the gallery sample.

@@ -1,4 +1,4 @@
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Installing;
 
 /// <summary>Builds the tests of an Orleans user from the packages, in a folder outside the checkout.</summary>
 [Collection("One at a time")]

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Installing;
 
 /// <summary>
 /// A folder outside the checkout with its own NuGet cache, so that no Walrus package stays cached after the test. The machine's cache is a

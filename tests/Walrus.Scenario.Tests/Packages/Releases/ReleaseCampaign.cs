@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
+using Walrus.Scenario.Tests.Packages.Installing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Releases;
 
 /// <summary>Tests the release files as a user would use them after a download. Wine and qemu emulate Windows and ARM64.</summary>
 [Suite(Suite.Release)]

@@ -1,6 +1,7 @@
 using System.Xml.Linq;
+using Walrus.Scenario.Tests.Packages.Installing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Releases;
 
 /// <summary>
 /// Provides the release in the WALRUS_RELEASE folder. If that variable is not set, it builds a release from a clone with core.autocrlf

@@ -1,6 +1,6 @@
 using Walrus.Pack;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Releases;
 
 public sealed class VersionTests
 {

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Configuration;
 using Orleans.Providers;
-using Walrus.Packages.Tests.Application;
+using Walrus.Scenario.Tests.Packages.Testing;
 
 [assembly: RegisterProvider("Sqlite", "GrainStorage", "Silo", typeof(ApplicationStorage))]
 
-namespace Walrus.Packages.Tests.Application;
+namespace Walrus.Scenario.Tests.Packages.Testing;
 
 /// <summary>The grains of an application, which happen to have the names of all of ours.</summary>
 public interface IApplicationGrain : IGrainWithStringKey

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Testing;
 
 /// <summary>Tests that one call points an application at a network.</summary>
 public sealed class ApplicationTests : IAsyncLifetime

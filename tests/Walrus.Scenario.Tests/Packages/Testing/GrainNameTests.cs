@@ -2,11 +2,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Metadata;
 using Orleans.Storage;
 using Orleans.TestingHost;
-using Walrus.Packages.Tests.Application;
-using Walrus.Server.Tests;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Testing;
 
 /// <summary>Orleans loads every grain of this program into every silo, so ours and those of an application must not clash.</summary>
 public sealed class GrainNameTests

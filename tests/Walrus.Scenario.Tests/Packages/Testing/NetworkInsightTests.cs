@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Testing;
 
 /// <summary>Tests what a test can learn about its network.</summary>
 public sealed class NetworkInsightTests

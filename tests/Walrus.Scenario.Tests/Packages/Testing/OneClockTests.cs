@@ -6,7 +6,7 @@ using Walrus.S3;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Testing;
 
 /// <summary>Tests that one clock drives the ledger and S3 in a network with <c>LikeProduction</c>.</summary>
 public sealed class OneClockTests : IAsyncDisposable
@@ -90,7 +90,7 @@ public sealed class OneClockTests : IAsyncDisposable
     public async Task Objects_events_and_keys_follow_the_clock_while_signatures_follow_the_machine()
     {
         await StartAsync(Daily);
-        S3Credentials key = await _network.S3.CreateKeyAsync([Bucket], expires: Now.AddDays(2));
+        WalrusTestKey key = await _network.S3.CreateKeyAsync([Bucket], expires: Now.AddDays(2));
         using IAmazonS3 limited = _network.S3.CreateClient(key);
         await limited.ListObjectsV2Async(new() { BucketName = Bucket });
         DateTime soon = DateTime.UtcNow.AddHours(1);

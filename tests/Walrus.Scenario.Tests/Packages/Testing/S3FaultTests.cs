@@ -3,7 +3,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.Packages.Tests;
+namespace Walrus.Scenario.Tests.Packages.Testing;
 
 /// <summary>Tests the faults of a test network's S3 interface, with clients in memory and on a port.</summary>
 public sealed class S3FaultTests : IAsyncLifetime

@@ -1,12 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Accounts;
+namespace Walrus.Scenario.Tests.Runtime.Accounts;
 
 public sealed class AccountRefillTests : IAsyncDisposable
 {

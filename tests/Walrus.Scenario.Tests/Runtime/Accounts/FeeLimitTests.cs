@@ -1,17 +1,18 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication.Ordering;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Accounts;
+namespace Walrus.Scenario.Tests.Runtime.Accounts;
 
 /// <summary>Tests fee limits on a network that charges fees, with the default targets and the default budget.</summary>
 public sealed class FeeLimitTests : IAsyncLifetime

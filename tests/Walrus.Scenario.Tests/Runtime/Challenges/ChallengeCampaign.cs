@@ -1,10 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Tests.Networks.Load;
 using Walrus.Ledger.Events;
+using Walrus.Scenario.Tests.Grains.Networks.Load;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Runtime.Challenges;
 
 /// <summary>Runs twenty consecutive epochs, each with a storage challenge, while clients store and read blobs.</summary>
 [Suite(Suite.Epochs)]

@@ -1,8 +1,8 @@
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Challenges;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Runtime.Challenges;
 
 /// <summary>Verifies that no node loses its reward when a process crashes and restarts at any point in a storage challenge.</summary>
 public sealed class ChallengeCrashTests

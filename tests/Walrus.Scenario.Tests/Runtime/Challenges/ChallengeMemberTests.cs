@@ -1,16 +1,17 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Node.Challenges;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Ordering;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Runtime.Challenges;
 
 /// <summary>Tests that a node keeps taking part in storage challenges, and the development clock never waits for it forever.</summary>
 public sealed class ChallengeMemberTests : IAsyncLifetime

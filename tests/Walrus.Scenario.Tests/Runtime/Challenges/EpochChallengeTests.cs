@@ -4,15 +4,15 @@ using Walrus.Client.Auditing;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Tests.Networks;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Events;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Runtime.Challenges;
 
 /// <summary>Tests that nodes prove in every epoch that they hold the data.</summary>
 public sealed class EpochChallengeTests
@@ -70,7 +70,7 @@ public sealed class EpochChallengeTests
 
         Task advancing = network.Clock.AdvanceEpochsAsync(1, Test);
         await Until("the round has its nonces", () => network.Ledger.Read(static machine => machine.RunningRound?.Nonces.Count == 4));
-        ClockReading waiting = network.Clock.Read();
+        WalrusTestTime waiting = network.Clock.Read();
         // This is longer than the clock would wait for another process.
         await Assert.ThrowsAsync<TimeoutException>(() => advancing.WaitAsync(TimeSpan.FromSeconds(7), Test));
         Assert.Equal(waiting, network.Clock.Read());

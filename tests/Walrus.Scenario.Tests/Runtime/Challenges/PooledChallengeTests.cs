@@ -8,13 +8,13 @@ using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Pools;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Runtime.Challenges;
 
 /// <summary>Tests storage challenges for blobs that have no ledger object of their own: pooled blobs and shared blobs.</summary>
 public sealed class PooledChallengeTests

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Runtime.Challenges;
 
 /// <summary>
 /// Tests read pauses on a stalled ledger. To simulate the stall, the network's clock is frozen and the read pause gets a later clock.

@@ -1,7 +1,7 @@
 using Walrus.Ledger.Events;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Challenges;
+namespace Walrus.Scenario.Tests.Runtime.Challenges;
 
 /// <summary>Reads the ledger's settlements of storage challenges.</summary>
 internal static class Settlements

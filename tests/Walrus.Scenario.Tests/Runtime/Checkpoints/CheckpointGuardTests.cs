@@ -1,16 +1,18 @@
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
+using Walrus.Ledger.Founding;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
 using Walrus.Support.Ledgers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Grains.Tests.Checkpoints;
+namespace Walrus.Scenario.Tests.Runtime.Checkpoints;
 
 public sealed class CheckpointGuardTests
 {

@@ -2,17 +2,18 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Contracts.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Networks;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Proofs;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Checkpoints;
+namespace Walrus.Scenario.Tests.Runtime.Checkpoints;
 
 public sealed class CheckpointTests
 {
@@ -25,7 +26,7 @@ public sealed class CheckpointTests
         StoredBlob lasting = await network.Client.StoreAsync(Content.Of(1, 2_000), epochs: 10, permanent: true);
         StoredBlob brief = await network.Client.StoreAsync(Content.Of(2, 2_000), epochs: 1, permanent: true);
         AvailabilityProver prover = network.Services(0).GetRequiredService<AvailabilityProver>();
-        AvailabilityVerifier verifier = new(network.Genesis.ComputeNetworkId(), CommitteeRoster.First(network.Genesis), Certificates);
+        AvailabilityVerifier verifier = new(network.LedgerGenesis.ComputeNetworkId(), CommitteeRoster.First(network.LedgerGenesis), Certificates);
         AvailabilityProof early = await prover.ProveAsync(brief.BlobId, new Epoch(1));
         Assert.Equal(new Epoch(2), verifier.RequireCertified(early, brief.BlobId).Statement.CertifiedUntil);
 
@@ -58,7 +59,7 @@ public sealed class CheckpointTests
         await network.Nodes[0].StopAsync();
         StoredBlob blob = await network.Client.StoreAsync(Content.Of(1, 500), epochs: 3);
         Checkpoint checkpoint = await CertifyHeadAsync(network, grain);
-        CommitteeRoster roster = CommitteeRoster.First(network.Genesis);
+        CommitteeRoster roster = CommitteeRoster.First(network.LedgerGenesis);
         checkpoint.Verify(roster, Certificates);
 
         await network.Nodes[1].StopAsync();

@@ -1,13 +1,17 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Messages;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Checkpoints.Sources;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Checkpoints;
+namespace Walrus.Scenario.Tests.Runtime.Checkpoints;
 
 /// <summary>One run of a process that follows a network's ledger. Successive runs share a data folder.</summary>
 internal sealed class FollowingProcess : IAsyncDisposable
@@ -18,7 +22,7 @@ internal sealed class FollowingProcess : IAsyncDisposable
     {
         Store = store;
         Clock = new NetworkClock(TimeProvider.System, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
-        Founding = new LedgerFounding(network.Genesis, new BlsAggregateVerifier());
+        Founding = new LedgerFounding(network.LedgerGenesis, new BlsAggregateVerifier());
         Replica = new LedgerReplica(
             network.Journal, Founding, Clock, snapshots, new LedgerSnapshotOptions { StopWait = TimeSpan.FromMinutes(1) },
             store, logger: NullLogger<LedgerReplica>.Instance);

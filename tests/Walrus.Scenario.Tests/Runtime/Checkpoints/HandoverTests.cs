@@ -2,14 +2,16 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Checkpoints;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger.Checkpoints;
+using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Checkpoints.Sources;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Checkpoints;
+namespace Walrus.Scenario.Tests.Runtime.Checkpoints;
 
 public sealed class HandoverTests
 {
@@ -116,7 +118,7 @@ public sealed class HandoverTests
 
     private static async Task RequireChainAsync(WalrusNetwork network, MemoryCheckpointStore store)
     {
-        CommitteeRoster roster = CommitteeRoster.First(network.Genesis);
+        CommitteeRoster roster = CommitteeRoster.First(network.LedgerGenesis);
         foreach (Epoch epoch in Ended)
         {
             CommitteeHandover handover = BcsFormat.FromBytes<CommitteeHandover>((await store.FindHandoverAsync(epoch))!);

@@ -3,19 +3,22 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Simulation;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Node.Http;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Runtime.Simulation;
 
-namespace Walrus.Grains.Tests.Consensus;
+namespace Walrus.Scenario.Tests.Runtime.Consensus;
 
 /// <summary>Tests that a flood of requests has a bounded cost for one simulated operator.</summary>
 public sealed class FloodTests : IDisposable

@@ -8,12 +8,6 @@ using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Challenges;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Commands;
@@ -21,9 +15,17 @@ using Walrus.Ledger.Events;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Consensus;
+namespace Walrus.Scenario.Tests.Runtime.Consensus;
 
 /// <summary>
 /// The tests use four operators with 4, 3, 3 and 3 shards. The ledger survives the loss of any one, and halts if two fail.
@@ -99,7 +101,7 @@ public sealed class OperatorsTests
         Assert.Equal("paid for", await ReadAsync(network.Operators[0], blob));
         ChallengeSettled settled = network.Ledger.Read(static machine =>
             machine.Events(0, int.MaxValue).Select(static item => item.Body).OfType<ChallengeSettled>().Single());
-        ObjectId culprit = Genesis.NodeId(NetworkId.Of(network.Genesis), faulty.Index);
+        ObjectId culprit = Genesis.NodeId(NetworkId.Of(network.LedgerGenesis), faulty.Index);
         Assert.True(settled.Applied);
         Assert.All(settled.Members.Where(member => member.Node != culprit), static member => Assert.Empty(member.Unproven));
         WalrusTestOperator[] honest = [.. network.Operators.Where(each => each != faulty)];
@@ -140,7 +142,7 @@ public sealed class OperatorsTests
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Four with { StartsWithOneOrderer = true }, Cancellation);
         string blob = await StoreAsync(network.Operators[0], "kept");
-        List<ObjectId> nodes = [.. Enumerable.Range(0, 4).Select(index => Genesis.NodeId(NetworkId.Of(network.Genesis), index))];
+        List<ObjectId> nodes = [.. Enumerable.Range(0, 4).Select(index => Genesis.NodeId(NetworkId.Of(network.LedgerGenesis), index))];
         await JointVote.AdoptAsync(nodes, new GovernedChange.SetParameter(GovernedParameter.CommitteeOrdering, 1), SubmitAsync);
 
         await network.Clock.AdvanceEpochsAsync(2, Cancellation);
@@ -205,7 +207,7 @@ public sealed class OperatorsTests
         await StoreAsync(network.Operators[0], "decided");
         IServiceProvider services = network.Services(0);
         StartingMembers members = new(services.GetRequiredService<IStorageNodeConnector>()) { EarlyAnswers = 24 };
-        StorageNodeClients clients = new(members, new RedStuffParameters(network.Genesis.Shards), TimeProvider.System);
+        StorageNodeClients clients = new(members, new RedStuffParameters(network.LedgerGenesis.Shards), TimeProvider.System);
         CommitteeProbe probe = ActivatorUtilities.CreateInstance<CommitteeProbe>(services, clients);
         RecordingTime time = new();
         using CommitteeContact contact = ActivatorUtilities.CreateInstance<CommitteeContact>(services, probe, new NetworkClock(time));
@@ -221,7 +223,7 @@ public sealed class OperatorsTests
 
     private static async Task SwitchToCommitteeAsync(WalrusNetwork network)
     {
-        List<ObjectId> nodes = [.. Enumerable.Range(0, 4).Select(index => Genesis.NodeId(NetworkId.Of(network.Genesis), index))];
+        List<ObjectId> nodes = [.. Enumerable.Range(0, 4).Select(index => Genesis.NodeId(NetworkId.Of(network.LedgerGenesis), index))];
         await JointVote.AdoptAsync(nodes, new GovernedChange.SetParameter(GovernedParameter.CommitteeOrdering, 1), (node, command) =>
             network.SubmitterOf(network.Keys.Account($"node-{nodes.IndexOf(node)}")).SubmitAsync(new TransactionBuilder().Add(command)));
         await network.Clock.AdvanceEpochsAsync(2, Cancellation);

@@ -1,25 +1,31 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Client.Founding;
-using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
+using Walrus.Consensus.Seam;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Consensus.Blocks;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Scenario.Tests.Runtime.Replication;
 
 /// <summary>Verifies that an idle ledger still produces the blocks that tell nodes the state of a storage challenge.</summary>
 public sealed class ChallengeBlockTests : IAsyncLifetime
@@ -138,7 +144,7 @@ public sealed class ChallengeBlockTests : IAsyncLifetime
         ConfirmationAggregator confirmations = new(committee.Certifying, message);
         for (int node = 0; node < Nodes; node++)
         {
-            Core.Signatures.BlsSecretKey key = Keys.Protocol(NetworkFounder.NodeName(node));
+            Walrus.Core.Signatures.BlsSecretKey key = Keys.Protocol(NetworkFounder.NodeName(node));
             ushort member = (ushort)committee.Members.ToList().FindIndex(candidate => candidate.Key.Equals(key.PublicKey));
             confirmations.Add(member, SignedMessage.Sign(key, message.Epoch, message.Body));
         }

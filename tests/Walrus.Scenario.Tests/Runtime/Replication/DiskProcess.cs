@@ -1,20 +1,24 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Runtime.Replication;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Scenario.Tests.Runtime.Replication;
 
 /// <summary>The storage that outlives a <see cref="DiskProcess"/>.</summary>
 internal sealed record LedgerDisks(string State)

@@ -1,14 +1,16 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Snapshots;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Scenario.Tests.Runtime.Replication;
 
 /// <summary>Verifies that past states are reconstructed exactly, from the genesis and from snapshots.</summary>
 public sealed class LedgerPastTests
@@ -42,7 +44,7 @@ public sealed class LedgerPastTests
         await network.Client.StoreAsync(new byte[100], epochs: 3);
         (ulong Height, Bytes32 Hash) after = network.Ledger.Read(static machine => (machine.Head.Height, machine.StateHash()));
         using LedgerPast past = new(
-            new LedgerFounding(network.Genesis, new BlsAggregateVerifier()),
+            new LedgerFounding(network.LedgerGenesis, new BlsAggregateVerifier()),
             new CutJournal(network.Journal, position), network.Ledger, snapshots);
         Assert.Equal(after.Hash, await past.ReadAsync(after.Height, static machine => machine.StateHash(), Cancel));
     }

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Scenario.Tests.Runtime.Replication;
 
 public sealed class LedgerWakeUpsTests
 {

@@ -1,10 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.MembershipService.SiloMetadata;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Placement;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
@@ -12,9 +7,14 @@ using Walrus.Ledger.Events;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Releases;
 using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication.Ordering;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Scenario.Tests.Runtime.Replication;
 
 /// <summary>Tests that nodes keep their release and their availability up to date on the ledger.</summary>
 public sealed class NodeStatementTests

@@ -1,16 +1,19 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Stores;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.State;
 using Walrus.Storage.Devices;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Scenario.Tests.Runtime.Replication;
 
 /// <summary>Verifies that startup opens the store and replays the end of the journal, and that an unusable store is rebuilt.</summary>
 public sealed class StoredStateTests : IDisposable

@@ -1,19 +1,22 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Tests.Simulation;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Runtime.Simulation;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Tests.Ledger;
+namespace Walrus.Scenario.Tests.Runtime.Replication;
 
 /// <summary>Tests a small pool on a ledger whose blocks are written by the test.</summary>
 public sealed class TransactionPoolTests : IAsyncLifetime

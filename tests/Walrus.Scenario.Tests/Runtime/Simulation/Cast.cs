@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
-using Walrus.Client.Founding;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 
-namespace Walrus.Grains.Tests.Simulation;
+namespace Walrus.Scenario.Tests.Runtime.Simulation;
 
 /// <summary>
 /// The participants in every simulation: four honest operators with 24 of the 100 shards each, four members with one shard that never vote,

@@ -4,10 +4,10 @@ using System.Security.Cryptography;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Consensus;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Consensus.Voters;
 
-namespace Walrus.Grains.Tests.Simulation;
+namespace Walrus.Scenario.Tests.Runtime.Simulation;
 
 /// <summary>
 /// A clock that jumps from one scheduled action to the next. Actions with the same time run in the order they were scheduled.

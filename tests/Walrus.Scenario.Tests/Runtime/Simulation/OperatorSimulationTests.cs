@@ -2,7 +2,7 @@ using System.Globalization;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Grains.Tests.Simulation;
+namespace Walrus.Scenario.Tests.Runtime.Simulation;
 
 /// <summary>
 /// Each seed runs one of the scenarios. In every scenario, the ledger must not fork and each honest payment must be made exactly once.

@@ -1,21 +1,23 @@
-using Walrus.Client.Founding;
-using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Seam;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Epochs;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Time;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Grains.Tests.Simulation;
+namespace Walrus.Scenario.Tests.Runtime.Simulation;
 
 /// <summary>
 /// An honest operator with one node. Its disks outlive its processes, and its gateway makes payments and drives the epochs.
@@ -108,7 +110,7 @@ internal sealed class SimulatedOperator
     }
 
     /// <summary>
-    /// Sends one transaction at a time, like <see cref="Grains.Ledger.AccountSubmitter"/>. It resends the same bytes while the outcome is
+    /// Sends one transaction at a time, like <see cref="Walrus.Runtime.Accounts.AccountSubmitter"/>. It resends the same bytes while the outcome is
     /// unknown, and signs the transaction again after a transient rejection.
     /// </summary>
     private sealed class Sender(Ed25519Account account, VirtualTime time)

@@ -1,17 +1,26 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging.Abstractions;
-using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Ledger;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Consensus;
+using Walrus.Runtime.Consensus.Blocks;
+using Walrus.Runtime.Consensus.Monitoring;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Voters;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pool;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Grains.Tests.Simulation;
+namespace Walrus.Scenario.Tests.Runtime.Simulation;
 
 /// <summary>
 /// One run of an operator's process. It runs the real loop, pool, inbox, fetcher, voters, writer and replica on the operator's disks. It

@@ -1,12 +1,12 @@
-using Walrus.Consensus;
+using Walrus.Consensus.Committees;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Networks;
+using Walrus.Runtime.Consensus.Wire;
+using Walrus.Runtime.Replication.Ordering;
 
-namespace Walrus.Grains.Tests.Simulation;
+namespace Walrus.Scenario.Tests.Runtime.Simulation;
 
 /// <summary>
 /// Simulates complete operators on a network that delays and drops messages, in virtual time and from one seed (consensus 10).

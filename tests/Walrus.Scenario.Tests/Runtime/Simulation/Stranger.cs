@@ -1,15 +1,17 @@
-using Walrus.Consensus;
+using Walrus.Consensus.Committees;
+using Walrus.Consensus.Messages;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
-using Walrus.Grains.Consensus;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
-using Request = Walrus.Consensus.Request;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Consensus.Wire;
+using Request = Walrus.Consensus.Messages.Request;
 
-namespace Walrus.Grains.Tests.Simulation;
+namespace Walrus.Scenario.Tests.Runtime.Simulation;
 
 /// <summary>Simulates the attacks that are available to someone who has 1,000 WAL or controls the four small members.</summary>
 internal sealed class Stranger(Simulator world)

@@ -1,7 +1,8 @@
 using CsCheck;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Scenario.Tests.S3.Access;
 
 /// <summary>Tests generated policies, ACLs and public access blocks with real requests from every kind of caller.</summary>
 public sealed class AccessPropertyTests(Networks networks)

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Scenario.Tests.S3.Access;
 
 /// <summary>
 /// A model of the access rules in Amazon's user guide ("How Amazon S3 authorizes a request", "Access control list overview" and "Blocking

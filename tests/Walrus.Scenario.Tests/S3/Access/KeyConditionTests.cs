@@ -1,7 +1,8 @@
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
-using static Walrus.S3.Tests.Keys;
+using static Walrus.Network.Support.S3.Keys;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Scenario.Tests.S3.Access;
 
 /// <summary>Tests that a request cannot use parameters or headers to get around its access key's policy.</summary>
 public sealed class KeyConditionTests(Networks networks)

@@ -1,9 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Scenario.Tests.S3.Access;
 
 /// <summary>Tests the deletion of a key whose snapshot fails or takes long.</summary>
 public sealed class KeyDeletionTests(Networks networks)

@@ -1,9 +1,10 @@
 using System.Net;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 using Walrus.Testing;
-using static Walrus.S3.Tests.Keys;
+using static Walrus.Network.Support.S3.Keys;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Scenario.Tests.S3.Access;
 
 /// <summary>Tests that requests, presigned URLs and event listeners work only while their access key is valid.</summary>
 public sealed class KeyLifetimeTests(Networks networks)
@@ -27,7 +28,7 @@ public sealed class KeyLifetimeTests(Networks networks)
     {
         S3KeyOrder declared = new("app", "app-id", "app-secret", Policy: Policy(Statement("Allow", "ListBucket", "arn:aws:s3:::shown")));
         await using WalrusNetwork network =
-            await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, S3 = new() { Keys = [declared] } });
+            await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, S3Settings = new() { Keys = [declared] } });
         TestBucket shown = await TestBucket.CreateAsync(network, "shown"), hidden = await TestBucket.CreateAsync(network, "hidden");
         using HttpClient http = new(network.S3.CreateHandler());
         using StreamReader events = await ListenAsync(http, declared, "/");

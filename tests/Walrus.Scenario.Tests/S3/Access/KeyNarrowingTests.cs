@@ -1,13 +1,15 @@
 using System.Xml.Linq;
 using CsCheck;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Protocol.Requests;
 using Walrus.Testing;
-using static Walrus.S3.Tests.Keys;
+using static Walrus.Network.Support.S3.Keys;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Scenario.Tests.S3.Access;
 
 /// <summary>Sends every S3 operation with two access keys, which are identical except that one has a policy.</summary>
 public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime

@@ -1,11 +1,13 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Protocol.Requests;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Access;
+namespace Walrus.Scenario.Tests.S3.Access;
 
 /// <summary>
 /// Checks that typical policies allow and deny the same requests as in MinIO. <c>Minio/record.py</c> recorded the expected results from a
@@ -33,7 +35,7 @@ public sealed partial class MinioPolicyTests(Networks networks)
         foreach (string file in policies)
         {
             string name = Path.GetFileNameWithoutExtension(file), version = "";
-            S3Credentials key = new(name, "password");
+            WalrusTestKey key = new(name, "password");
             await network.S3.CreateKeyAsync(policy: await File.ReadAllTextAsync(file), credentials: key);
             foreach (string line in await File.ReadAllLinesAsync(Path.Combine(Folder, "setup.txt")))
                 (_, version) = await SendAsync(http, new(network.S3.AccessKey, network.S3.SecretKey), line);
@@ -52,7 +54,7 @@ public sealed partial class MinioPolicyTests(Networks networks)
     /// Sends a request. In the result, <c>Decision</c> contains the HTTP status, and then the names of any buckets that were listed or keys
     /// that were deleted. <c>Version</c> is the response's version id.
     /// </summary>
-    private static async Task<(string Decision, string Version)> SendAsync(HttpClient http, S3Credentials key, string line)
+    private static async Task<(string Decision, string Version)> SendAsync(HttpClient http, WalrusTestKey key, string line)
     {
         string[] parts = $"{line}||".Split('|', StringSplitOptions.TrimEntries), call = parts[0].Split(' ', '?');
         Dictionary<string, string> headers = parts[1].Split(": ") is [string name, string value] ? new() { [name] = value } : [];

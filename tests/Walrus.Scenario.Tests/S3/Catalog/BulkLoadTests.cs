@@ -1,7 +1,9 @@
 using System.Diagnostics;
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Catalog;
+namespace Walrus.Scenario.Tests.S3.Catalog;
 
 /// <summary>Tests reloading a catalog of many small files from its own backup and from its own snapshot.</summary>
 [Needs(Tool.Postgres)]

@@ -1,13 +1,16 @@
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Catalog;
+namespace Walrus.Scenario.Tests.S3.Catalog;
 
 /// <summary>Counts the work and the space that small files cost in SQLite and on the nodes.</summary>
 public sealed class CatalogCostTests

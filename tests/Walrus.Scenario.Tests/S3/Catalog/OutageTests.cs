@@ -1,10 +1,11 @@
 using System.Data.Common;
 using Npgsql;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Catalog;
+namespace Walrus.Scenario.Tests.S3.Catalog;
 
 public sealed class OutageTests(Networks networks)
 {

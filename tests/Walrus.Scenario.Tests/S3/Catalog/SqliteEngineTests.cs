@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Catalog;
+namespace Walrus.Scenario.Tests.S3.Catalog;
 
 public sealed class SqliteEngineTests
 {

@@ -1,11 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.MembershipService.SiloMetadata;
-using Walrus.Grains.Placement;
 using Walrus.Ledger.Releases;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Placement;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Catalog;
+namespace Walrus.Scenario.Tests.S3.Catalog;
 
 public sealed class UpgradeGateTests(Networks networks)
 {

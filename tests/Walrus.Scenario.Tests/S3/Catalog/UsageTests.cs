@@ -3,9 +3,10 @@ using System.Reflection;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Catalog;
+namespace Walrus.Scenario.Tests.S3.Catalog;
 
 /// <summary>
 /// Tests the counters and the index that make periodic work independent of the number of blobs. Rows are written with plain SQL.

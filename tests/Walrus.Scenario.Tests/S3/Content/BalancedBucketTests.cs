@@ -1,11 +1,12 @@
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
-using Walrus.S3.Tests.Maintenance;
+using Walrus.Scenario.Tests.S3.Maintenance;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 public sealed class BalancedBucketTests(Networks networks)
 {

@@ -1,8 +1,10 @@
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Content;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 /// <summary>Tests networks with little capacity and accounts with low balances.</summary>
 public sealed class CapacityTests(Networks networks)

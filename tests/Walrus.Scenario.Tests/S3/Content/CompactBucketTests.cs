@@ -3,13 +3,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
-using Walrus.S3.Tests.Maintenance;
+using Walrus.Scenario.Tests.S3.Maintenance;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 public sealed class CompactBucketTests(Networks networks)
 {
@@ -131,7 +132,7 @@ public sealed class CompactBucketTests(Networks networks)
     public async Task Three_nodes_get_full_blobs_even_if_new_buckets_are_compact()
     {
         await using WalrusNetwork network =
-            await WalrusNetwork.StartAsync(new() { Nodes = 3, Shards = 12, S3 = new() { Encoding = BucketEncoding.Compact } });
+            await WalrusNetwork.StartAsync(new() { Nodes = 3, Shards = 12, S3Settings = new() { Encoding = BucketEncoding.Compact } });
         TestBucket bucket = await TestBucket.CreateAsync(network);
 
         await bucket.PutSizesAsync(100_000);

@@ -1,8 +1,10 @@
+using Walrus.Network.Support.S3;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 /// <summary>Compares short reads from a compact bucket and a full one. Each of ten nodes has a simulated hard disk.</summary>
 public sealed class CompactSeekTests

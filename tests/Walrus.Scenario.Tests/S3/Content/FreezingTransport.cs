@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Hosting;
-using Walrus.Gateway.Tests.Publishing;
 using Walrus.Hosting.Transport;
+using Walrus.Network.Support.Gateway.Publishing;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 /// <summary>A transport that can block all requests to one node, or reject the requests that match a predicate.</summary>
 internal sealed class FreezingTransport : INodeTransport

@@ -3,15 +3,17 @@ using Walrus.Client.Reading;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Gateway.Development;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Transport;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Nodes;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 /// <summary>Tests that downloads, which rely on authentication tags for encrypted objects, never return incorrect bytes.</summary>
 public sealed class LyingNodeTests(Networks networks)
@@ -21,7 +23,7 @@ public sealed class LyingNodeTests(Networks networks)
     [InlineData(NodeFaultKind.Lie, true, "full")]
     [InlineData(NodeFaultKind.BitRot, false, "full")]
     [InlineData(NodeFaultKind.Lie, false, "compact")]
-    public async Task Objects_and_ranges_are_read_correctly_when_any_one_node_is_faulty(NodeFaultKind fault, bool isPublic, string encoding)
+    internal async Task Objects_and_ranges_are_read_correctly_when_any_one_node_is_faulty(NodeFaultKind fault, bool isPublic, string encoding)
     {
         // The default in-process transport would read slivers directly, without a request.
         using SocketTransport transport = new();

@@ -1,13 +1,14 @@
 using Walrus.Client.Health;
 using Walrus.Client.S3;
-using Walrus.Grains.Health;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Health;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
-using Walrus.S3.Tests.Maintenance;
+using Walrus.Scenario.Tests.S3.Maintenance;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 /// <summary>
 /// Tests that uploads leave space for the server's own writes, and that deleting objects frees space when the network is full.

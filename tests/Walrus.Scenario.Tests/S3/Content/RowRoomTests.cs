@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 /// <summary>Tests that no request which stores little or no content can use up the reserve with rows of the catalog.</summary>
 public sealed class RowRoomTests(Networks networks)

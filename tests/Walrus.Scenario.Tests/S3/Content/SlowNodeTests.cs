@@ -1,7 +1,8 @@
 using System.Diagnostics;
+using Walrus.Network.Support.S3;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 public sealed class SlowNodeTests(Networks networks)
 {

@@ -1,12 +1,13 @@
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Health;
 using Walrus.S3.Content;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Content;
+namespace Walrus.Scenario.Tests.S3.Content;
 
 /// <summary>Tests what takes space besides objects: snapshots, reservations, old versions and open uploads.</summary>
 public sealed class SpaceTests(Networks networks)

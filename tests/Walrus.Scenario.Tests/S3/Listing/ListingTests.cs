@@ -1,8 +1,9 @@
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.Support.Listing;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Listing;
+namespace Walrus.Scenario.Tests.S3.Listing;
 
 public sealed class ListingTests(Networks networks)
 {

@@ -1,9 +1,10 @@
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 public sealed class BlobDeleterTests(Networks networks)
 {

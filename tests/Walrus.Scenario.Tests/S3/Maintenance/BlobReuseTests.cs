@@ -1,9 +1,10 @@
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>Tests what becomes of the files that a restore has copied from an archive into the database.</summary>
 public sealed class BlobReuseTests(Networks networks)

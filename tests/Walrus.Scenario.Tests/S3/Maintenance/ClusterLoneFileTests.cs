@@ -1,10 +1,11 @@
 using Npgsql;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content.Room;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 public sealed class ClusterLoneFileTests(Networks networks)
 {
@@ -71,5 +72,5 @@ public sealed class ClusterLoneFileTests(Networks networks)
     }
 
     private static Task<WalrusNetwork> StartAsync(string connection) => WalrusNetwork.StartAsync(
-        new() { Nodes = 4, Shards = 10, NodeCapacity = 4L << 30, S3Connection = connection, S3 = new() { InlinesLoneFiles = true } });
+        new() { Nodes = 4, Shards = 10, NodeCapacity = 4L << 30, S3Connection = connection, S3Settings = new() { InlinesLoneFiles = true } });
 }

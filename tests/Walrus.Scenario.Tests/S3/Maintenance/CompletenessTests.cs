@@ -1,7 +1,9 @@
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>Tests that snapshots, backups and <c>walrus s3 verify</c> cover every setting of buckets and versions.</summary>
 public sealed class CompletenessTests(Networks networks)

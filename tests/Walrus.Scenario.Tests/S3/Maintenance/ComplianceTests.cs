@@ -1,16 +1,17 @@
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Gateway.Tests;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.Scenario.Tests.Gateway;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>Tests how compliance-mode locks appear on the ledger. An epoch has 30 days unless a test specifies otherwise.</summary>
 public sealed class ComplianceTests(Networks networks)

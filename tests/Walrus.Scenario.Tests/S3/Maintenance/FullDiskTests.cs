@@ -1,10 +1,11 @@
 using System.Reflection;
 using Walrus.Client.S3;
-using Walrus.Grains.Health;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>Tests that deletions free space even when no snapshot can be stored.</summary>
 public sealed class FullDiskTests
@@ -121,7 +122,7 @@ public sealed class FullDiskTests
     /// <summary>An in-memory store that fails puts while an error is set.</summary>
     public class RefusingStore : DispatchProxy
     {
-        public ISliverStore Inner { get; } = new MemorySliverStore();
+        internal ISliverStore Inner { get; } = new MemorySliverStore();
 
         public IOException? Error { get; set; }
 

@@ -1,9 +1,10 @@
 using Walrus.Client.S3;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 public sealed class HoldTests(Networks networks)
 {

@@ -3,15 +3,17 @@ using System.Text.Json;
 using Walrus.Client.S3;
 using Walrus.Core.Encoding;
 using Walrus.Core.Quilts;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Time;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>Tests restoring locked versions with the same key. <c>RansomTests</c> covers real processes and a new key.</summary>
 public sealed class LockedRestoreTests(Networks networks)
@@ -101,7 +103,7 @@ public sealed class LockedRestoreTests(Networks networks)
 
         async Task<LockRecord> ReadRecordAsync(string name)
         {
-            var quilt = Core.Identifiers.BlobId.Parse((await bucket.GetReceiptAsync(name)).Records[0]);
+            var quilt = Walrus.Core.Identifiers.BlobId.Parse((await bucket.GetReceiptAsync(name)).Records[0]);
             return LockRecord.Open(key, (await bucket.Service<BlobNetwork>().ReadFileAsync(quilt, LockRecord.FileName, default)).File)[0]!;
         }
     }

@@ -1,15 +1,16 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Outlook;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>Tests that S3 keeps its blobs alive without its database, and reports when it cannot.</summary>
 public sealed class LostDatabaseTests

@@ -6,13 +6,14 @@ using Microsoft.AspNetCore.Http.Features;
 using Walrus.Client.S3;
 using Walrus.Core.Encoding;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 public sealed class MaintenanceTests(Networks networks)
 {

@@ -1,10 +1,12 @@
 using System.Net;
 using System.Security.Cryptography;
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 public sealed class ObjectMaintenanceTests(Networks networks)
 {

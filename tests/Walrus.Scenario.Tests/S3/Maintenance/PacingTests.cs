@@ -2,15 +2,16 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Jobs;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>
 /// Tests that sweeps and bucket scans do a bounded amount of work per step. Each step uses a new instance, as after a restart.

@@ -1,12 +1,13 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>Tests cases in which the catalog, the ledger and the nodes disagree, as they do after one of them was restored.</summary>
 public sealed class ReconcilerTests(Networks networks)

@@ -4,6 +4,8 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
+using Walrus.Network.Support.S3;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
@@ -11,7 +13,7 @@ using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 public sealed class SnapshotTests(Networks networks)
 {

@@ -1,15 +1,18 @@
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Tests.Networks;
+using Walrus.Network.Support.Grains.Networks;
+using Walrus.Network.Support.S3;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Snapshots;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>Tests which blobs of S3 count for the margin and for a rebuild.</summary>
 public sealed class UnneededBlobTests(Networks networks) : IAsyncDisposable

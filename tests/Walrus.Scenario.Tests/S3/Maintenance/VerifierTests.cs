@@ -4,8 +4,9 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Transport;
+using Walrus.Network.Support.S3;
+using Walrus.Node.Healing;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
@@ -13,7 +14,7 @@ using Walrus.S3.Model;
 using Walrus.Storage.Slivers;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance;
+namespace Walrus.Scenario.Tests.S3.Maintenance;
 
 /// <summary>
 /// These tests use ten shards. With the compact encoding, a read therefore requires seven slivers. With the full encoding, it requires four

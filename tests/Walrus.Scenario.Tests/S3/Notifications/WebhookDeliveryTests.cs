@@ -1,17 +1,19 @@
 using System.Text;
-using Walrus.Cli.Tests.S3;
 using Walrus.Client.Health;
 using Walrus.Client.S3;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
+using Walrus.Network.Support.S3;
+using Walrus.Network.Support.S3.Notifications;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Notifications;
+using Walrus.Scenario.Tests.Cli.S3;
 using Walrus.Support.Servers;
 using Walrus.Testing;
-using static Walrus.S3.Tests.Notifications.Notifying;
+using static Walrus.Network.Support.S3.Notifications.Notifying;
 
-namespace Walrus.S3.Tests.Notifications;
+namespace Walrus.Scenario.Tests.S3.Notifications;
 
 /// <summary>Tests the delivery to webhooks that fail in different ways.</summary>
 public sealed class WebhookDeliveryTests(Networks networks)

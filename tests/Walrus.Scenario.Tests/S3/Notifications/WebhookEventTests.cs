@@ -3,18 +3,21 @@ using System.Text.Json.Nodes;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.S3.Util;
-using Walrus.Cli.Tests.S3;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
+using Walrus.Network.Support.S3.Notifications;
+using Walrus.S3;
 using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 using Walrus.S3.Notifications;
-using Walrus.S3.Tests.Maintenance;
+using Walrus.Scenario.Tests.Cli.S3;
+using Walrus.Scenario.Tests.S3.Maintenance;
 using Walrus.Support.Servers;
 using Walrus.Testing;
-using static Walrus.S3.Tests.Notifications.Notifying;
+using static Walrus.Network.Support.S3.Notifications.Notifying;
 
-namespace Walrus.S3.Tests.Notifications;
+namespace Walrus.Scenario.Tests.S3.Notifications;
 
 /// <summary>Tests which changes cause events, and what a webhook receives for them.</summary>
 public sealed class WebhookEventTests(Networks networks)
@@ -115,7 +118,7 @@ public sealed class WebhookEventTests(Networks networks)
         {
             Nodes = 4,
             Shards = 10,
-            S3 = new() { Webhooks = [new("minio", minio.Url) { Format = WebhookFormat.Minio }, new("inbox", amazon.Url)] },
+            S3Settings = new() { Webhooks = [new("minio", minio.Url) { Format = WebhookFormat.Minio }, new("inbox", amazon.Url)] },
         });
         const string Changes = $"{Created}<Event>s3:ObjectRemoved:*</Event>";
         TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule("minio", Changes), Rule("inbox", Changes));

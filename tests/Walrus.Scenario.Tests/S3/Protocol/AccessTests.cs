@@ -1,6 +1,7 @@
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Scenario.Tests.S3.Protocol;
 
 /// <summary>Tests every route with every kind of caller, under ACLs and policies.</summary>
 public sealed class AccessTests(Networks networks)

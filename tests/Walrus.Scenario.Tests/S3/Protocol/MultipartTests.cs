@@ -2,8 +2,9 @@ using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Transfer;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Scenario.Tests.S3.Protocol;
 
 public sealed class MultipartTests(Networks networks)
 {
@@ -31,7 +32,7 @@ public sealed class MultipartTests(Networks networks)
         Assert.Equal(
             [$"\"{Convert.ToHexStringLower(MD5.HashData([.. MD5.HashData(First), .. MD5.HashData(Last)]))}-2\""], done.All("ETag"));
         Assert.Equal(
-            headers == "" ? Convert.ToBase64String(S3.Model.ChecksumAlgorithm.Default.Hash([Whole]))
+            headers == "" ? Convert.ToBase64String(Walrus.S3.Model.ChecksumAlgorithm.Default.Hash([Whole]))
                 : $"{Convert.ToBase64String(SHA256.HashData([.. SHA256.HashData(First), .. SHA256.HashData(Last)]))}-2",
             done.All(headers == "" ? "ChecksumCRC64NVME" : "ChecksumSHA256")[0]);
         await bucket.AssertHoldsAsync("key", Whole);

@@ -1,6 +1,7 @@
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Scenario.Tests.S3.Protocol;
 
 public sealed class RefusalTests(Networks networks)
 {

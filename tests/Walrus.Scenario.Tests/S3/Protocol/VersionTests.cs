@@ -1,8 +1,9 @@
 using System.Xml.Linq;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Protocol;
+namespace Walrus.Scenario.Tests.S3.Protocol;
 
 public sealed class VersionTests(Networks networks)
 {

@@ -1,7 +1,7 @@
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>Describes a backup, so that the simulation can predict what a restore must recover.</summary>
 /// <param name="File">The path of the archive.</param>

@@ -1,9 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Objects;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>Calculates how much of each blob is still in use. Reads only the ledger and the objects' response headers.</summary>
 internal sealed class BlobCensus(Site site, Requests requests, Timeline timeline)

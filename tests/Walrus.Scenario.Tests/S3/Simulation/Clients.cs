@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>
 /// Simulates S3 clients that change objects in batches. After each batch, <see cref="SettleAsync"/> checks the bucket listings. Every

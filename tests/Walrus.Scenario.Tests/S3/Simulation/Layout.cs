@@ -1,4 +1,4 @@
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>The settings of a simulated server, and the names of its buckets.</summary>
 internal sealed record Layout(int Shards, int NodeMiB, int InlineKiB, string VaultEncoding)

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Walrus.Support.Stores;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>The content of an object. Each upload has a unique payload, and a copied object shares the payload of its source.</summary>
 internal sealed record Payload(int Seed, int Length)

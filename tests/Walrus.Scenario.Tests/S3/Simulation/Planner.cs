@@ -1,4 +1,4 @@
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>
 /// Generates a server's settings and the simulation's steps from a seed. Independent random steps would rarely interact, so the steps are

@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Xml.Linq;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>The location that S3 reports for a version. <c>Blob</c> is null while the content is still in the database.</summary>
 internal sealed record Place(string? Blob, string? QuiltPatch, string? Offset)

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>
 /// Takes and restores backups, and checks the guarantee in <c>docs/run/backup.md</c>: a restore recovers every version that was stored

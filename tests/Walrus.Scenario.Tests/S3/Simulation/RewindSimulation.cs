@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Xml.Linq;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>
 /// Changes a bucket with undo at random, and rewinds it to random earlier moments while the server merges, converts, is killed and fills

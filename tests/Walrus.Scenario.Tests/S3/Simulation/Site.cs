@@ -1,11 +1,12 @@
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
-using Walrus.Client.Founding;
 using Walrus.Client.S3;
 using Walrus.Core.Bcs;
-using Walrus.Grains.Time;
+using Walrus.Ledger.Founding;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>
 /// Runs the servers of a simulation, and calls their development endpoints. By default, it runs one server with SQLite. With a PostgreSQL

@@ -2,9 +2,10 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
 using Walrus.Hosting.Backups;
-using Walrus.Server.Tests;
+using Walrus.Network.Support.Server;
+using Walrus.S3;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>One server with a gateway and S3. It runs inside the test process, or in its own process if the test will kill it.</summary>
 internal sealed class SiteHost : IAsyncDisposable

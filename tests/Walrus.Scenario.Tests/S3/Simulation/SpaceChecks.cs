@@ -1,7 +1,8 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>Checks that deleting objects frees space, and that maintenance eventually stops writing on an idle server.</summary>
 internal sealed class SpaceChecks(Layout layout, Site site, Clients clients, Timeline timeline, BlobCensus census)

@@ -2,8 +2,9 @@ using System.Diagnostics;
 using System.Text.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>
 /// Runs random steps against a small server that is often full. The simulation uses only the server's public APIs and commands, and never

@@ -1,4 +1,4 @@
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>
 /// A client action, an operator action or a check. Some steps affect only a percentage of the object versions in a bucket. Those versions

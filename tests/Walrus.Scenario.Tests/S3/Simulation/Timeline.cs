@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Walrus.S3.Tests.Simulation;
+namespace Walrus.Scenario.Tests.S3.Simulation;
 
 /// <summary>The state of the buckets after a change.</summary>
 /// <param name="Time">A time on the network's clock by which the change was complete.</param>

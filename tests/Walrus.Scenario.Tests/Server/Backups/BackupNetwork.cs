@@ -2,8 +2,10 @@ using System.Net;
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.S3;
 using Walrus.Hosting.Backups;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.OldData;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>A small network with S3 that can be stopped, backed up, restored and started again.</summary>
 internal sealed class BackupNetwork : IAsyncDisposable

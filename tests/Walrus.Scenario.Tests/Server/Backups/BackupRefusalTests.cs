@@ -4,9 +4,10 @@ using Microsoft.Extensions.Configuration;
 using Walrus.Client.Files;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>Tests backups and restores on the recorded data of an earlier release, without a running server.</summary>
 public sealed class BackupRefusalTests : IAsyncLifetime

@@ -1,17 +1,18 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Health;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Nodes;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
-using Walrus.S3.Tests;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>Tests how S3 handles snapshots that are on the ledger but no longer on the nodes.</summary>
 public sealed class ErasedSnapshotTests(Networks networks)

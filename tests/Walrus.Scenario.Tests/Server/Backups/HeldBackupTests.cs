@@ -1,8 +1,9 @@
 using System.Net;
 using Walrus.Client.S3;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>Tests <c>walrus backup --hold</c>, which writes a small archive and leaves the files on the nodes.</summary>
 public sealed class HeldBackupTests(PostgresServer postgres, ITestOutputHelper output) : IAsyncDisposable

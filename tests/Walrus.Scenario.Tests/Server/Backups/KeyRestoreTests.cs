@@ -1,11 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
+using Walrus.Network.Support.S3;
+using Walrus.Network.Support.Server;
 using Walrus.S3;
-using Walrus.S3.Tests;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>Tests how backup and restore affect access keys, both those in the configuration and those in the database.</summary>
 public sealed class KeyRestoreTests(PostgresServer postgres) : IAsyncDisposable

@@ -1,7 +1,7 @@
 using Walrus.Client.S3;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>Tests the restore of a ledger that is older than a lock.</summary>
 public sealed class LockedBackupTests : IAsyncDisposable

@@ -1,9 +1,9 @@
 using System.Globalization;
 using Walrus.Client.S3;
-using Walrus.Server.Tests.Watching;
+using Walrus.Scenario.Tests.Server.Watching;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>Tests restores after the blobs of a backup have been converted, merged or deleted.</summary>
 public sealed class MovedBlobBackupTests(PostgresServer postgres) : IAsyncDisposable

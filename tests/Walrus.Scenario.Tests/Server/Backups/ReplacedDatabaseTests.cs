@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Content;
-using Walrus.S3.Tests;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 public sealed class ReplacedDatabaseTests
 {

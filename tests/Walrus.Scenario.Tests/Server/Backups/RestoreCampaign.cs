@@ -2,8 +2,9 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using Walrus.Client.S3;
+using Walrus.Scenario.Tests.Server.OldData;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>
 /// Randomly mixes uploads, overwrites, deletes and every setting that moves data with backups, restores and restarts, over 120 epochs on a

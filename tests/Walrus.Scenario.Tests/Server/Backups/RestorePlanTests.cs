@@ -3,9 +3,10 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Walrus.Client.S3;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.OldData;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>Tests that a restore says what it will cost, and that it can be undone.</summary>
 public sealed class RestorePlanTests : IAsyncDisposable

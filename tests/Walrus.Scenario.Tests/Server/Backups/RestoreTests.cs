@@ -1,8 +1,9 @@
 using System.Net;
 using Walrus.Hosting.Options;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>
 /// Tests that objects that were stored before a backup and never deleted stay readable after every kind of restore, into any store.

@@ -3,15 +3,15 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
-using Walrus.Server.Tests.Disks;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Backups;
+namespace Walrus.Scenario.Tests.Server.Backups;
 
 /// <summary>Tests how existing slivers interact with a restored ledger.</summary>
 public sealed class RestoredLedgerTests(PostgresServer postgres) : IAsyncDisposable

@@ -1,26 +1,28 @@
 using System.Diagnostics;
 using Azure.Storage.Blobs;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Options;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
-using Walrus.Node.Tests;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Server.OldData;
+using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Storage.Slivers;
-using Walrus.Storage.Slivers.Bundles;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Cloud;
 
 /// <summary>Tests networks of four nodes whose slivers and journal are in Azure.</summary>
 [Needs(Tool.Azurite)]

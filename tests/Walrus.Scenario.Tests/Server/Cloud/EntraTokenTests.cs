@@ -8,11 +8,12 @@ using Npgsql;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Cloud;
 
 /// <summary>Every server in these tests uses a fake credential, because the default one would contact a metadata endpoint.</summary>
 public sealed class EntraTokenTests : IDisposable

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Crashes;
 
 public sealed class CrashTests
 {

@@ -1,7 +1,8 @@
 using Walrus.Client.Http;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Crashes;
 
 /// <summary>
 /// Kills the server at each step of storing a blob. The steps inside stores and journals are tested separately. No acknowledged blob may be

@@ -2,10 +2,11 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Nodes;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Nodes;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Crashes;
 
 public sealed partial class KilledRepairTests
 {

@@ -1,15 +1,14 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Ordering;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Crashes;
 
 /// <summary>Adds kill points to the server, around the orderer, the journal and the nodes' confirmations.</summary>
 internal static class KillingServer

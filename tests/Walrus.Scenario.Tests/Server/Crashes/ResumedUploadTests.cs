@@ -3,9 +3,10 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Crashes;
+namespace Walrus.Scenario.Tests.Server.Crashes;
 
 /// <summary>Tests a resumable upload whose server is killed between two parts.</summary>
 public sealed class ResumedUploadTests

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Crashes;
 
 /// <summary>The step in storing a blob at which a server kills itself.</summary>
 /// <param name="place">The name of the step.</param>

@@ -6,9 +6,10 @@ using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 using Walrus.Ledger;
 using Walrus.Ledger.Journals;
+using Walrus.Network.Support.Server;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Crashes;
 
 /// <summary>Assertions that must hold after a network with ten shards has crashed.</summary>
 internal static class StoredBlobs

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Walrus.Client.Json;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Kills a disk of a nearly full production server, waits 40 epochs in real time, and then replaces the disk.</summary>
 [Suite(Suite.Disks), Needs(Tool.Root, Tool.Ext4)]

@@ -1,13 +1,13 @@
 using System.Globalization;
 using Walrus.Client.Json;
-using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Core.Identifiers;
-using Walrus.Server.Tests.Watching;
+using Walrus.Scenario.Tests.Server.Watching;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Runs the procedures in docs/run/disks.md on a production server under load. Each disk is a small tmpfs.</summary>
 [Suite(Suite.Upgrades), Needs(Tool.Root)]

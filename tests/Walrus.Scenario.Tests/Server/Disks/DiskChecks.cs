@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Walrus.Client.Json;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Helpers that read the disk status that a server reports to its operator.</summary>
 internal static class DiskChecks

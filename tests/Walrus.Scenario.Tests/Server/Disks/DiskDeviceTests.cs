@@ -1,8 +1,8 @@
 using Walrus.Client.Json;
-using Walrus.Server.Tests.Serving;
+using Walrus.Scenario.Tests.Server.Serving;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 [LinuxOnly]
 public sealed class DiskDeviceTests : IAsyncDisposable

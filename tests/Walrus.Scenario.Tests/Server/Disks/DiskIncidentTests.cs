@@ -9,9 +9,9 @@ using Walrus.Dashboard.SignIn;
 using Walrus.Dashboard.Stories;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.History;
+using Walrus.Runtime.Operations.History;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Tests what a server with four disks shows of a failed one, and what it remembers afterwards.</summary>
 [LinuxOnly]

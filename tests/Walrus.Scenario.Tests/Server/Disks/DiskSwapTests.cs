@@ -1,7 +1,7 @@
 using Walrus.Client.Json;
-using Walrus.Node.Tests;
+using Walrus.Network.Support.Node.Support;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Replaces disks while the server runs. Each of the four disks holds one node.</summary>
 [LinuxOnly]

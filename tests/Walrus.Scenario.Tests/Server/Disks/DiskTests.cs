@@ -1,13 +1,14 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Nodes;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Tests a development server whose disks are folders on the same file system.</summary>
 [LinuxOnly]

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Hardware;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 [LinuxOnly]
 public sealed class DiskVoteTests

@@ -1,12 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Nodes;
-using Walrus.Server.Tests.Disks.Simulation;
+using Walrus.Runtime.Nodes;
+using Walrus.Scenario.Tests.Server.Disks.Simulation;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Slivers.Index;
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 [LinuxOnly]
 public sealed class EmptiedIndexTests : IAsyncDisposable

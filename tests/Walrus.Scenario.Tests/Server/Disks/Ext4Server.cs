@@ -5,7 +5,7 @@ using Walrus.Client.S3;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>
 /// Runs a production server on four real file systems, with one compact bucket. Tracks the objects that the server has acknowledged.

@@ -1,8 +1,8 @@
 using System.Net;
 using Walrus.Client.Json;
-using Walrus.Node.Tests;
+using Walrus.Network.Support.Node.Support;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Tests what an operator is told about a failed disk.</summary>
 [LinuxOnly]

@@ -1,6 +1,6 @@
 using Walrus.Client.Json;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 [LinuxOnly]
 public sealed class FailingDiskTests : IAsyncDisposable

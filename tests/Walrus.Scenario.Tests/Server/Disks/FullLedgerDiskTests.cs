@@ -3,7 +3,7 @@ using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 using StateFolder = Walrus.Hosting.Stores.StateFolder;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Tests the ledger's store on a tmpfs with about 100 MB free, which is enough for flushes but not for compaction.</summary>
 [Needs(Tool.Root)]

@@ -1,8 +1,8 @@
 using System.Net;
-using Walrus.Node.Tests;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>
 /// Tests the single signature that a server creates for all its nodes. The tests use compact blobs, whose upload fails if the signature

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
-using Walrus.Node.Tests;
+using Walrus.Network.Support.Node.Support;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Tests a server whose remaining disks are too small for the shards of an expelled node.</summary>
 [LinuxOnly]

@@ -1,7 +1,9 @@
 using System.Text.Json;
 using Walrus.Client.S3;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.OldData;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>
 /// Tests that maintenance moves no objects while the operator may still undo a disk replacement. Each test starts with two of four disks

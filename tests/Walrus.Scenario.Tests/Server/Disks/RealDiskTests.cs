@@ -1,6 +1,6 @@
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Tests a production server on real file systems, where disk errors come from the kernel and not from a fake device.</summary>
 [Needs(Tool.Root, Tool.Ext4)]

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Walrus.Client.Json;
-using Walrus.Node.Tests;
+using Walrus.Network.Support.Node.Support;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Tests that a server reports Degraded from the moment a disk fails until that disk's data is rebuilt.</summary>
 [LinuxOnly]

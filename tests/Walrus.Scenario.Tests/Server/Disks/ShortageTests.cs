@@ -1,13 +1,15 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Outlook;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Tests that <c>/health</c> reports the cause when a disk has free space but is out of inodes or over its quota.</summary>
 [LinuxOnly]

@@ -1,6 +1,7 @@
 using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>A folder on a <see cref="SimulatedDisk"/>.</summary>
 internal sealed class SimulatedDevice : IStorageDevice

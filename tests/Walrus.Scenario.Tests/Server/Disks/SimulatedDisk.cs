@@ -1,7 +1,7 @@
 using Microsoft.Win32.SafeHandles;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>The kinds of calls that a <see cref="SimulatedDisk"/> can fail or block.</summary>
 [Flags]

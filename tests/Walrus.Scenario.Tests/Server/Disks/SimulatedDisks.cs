@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using Walrus.Hosting.Hardware;
+using Walrus.Network.Support.Server;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>
 /// Simulates disks that can fail for a <see cref="HostedServer"/>. Each disk is a real folder that is reported as a separate file system.

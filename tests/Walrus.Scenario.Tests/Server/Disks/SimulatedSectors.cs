@@ -1,6 +1,7 @@
 using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>The bad sectors of a <see cref="SimulatedDisk"/>. A read that touches one returns an I/O error.</summary>
 internal sealed class SimulatedSectors

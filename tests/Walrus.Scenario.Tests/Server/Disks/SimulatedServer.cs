@@ -1,9 +1,10 @@
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>
 /// Runs a server with four nodes and ten shards on <see cref="SimulatedDisks"/>, and tracks the blobs that it has acknowledged.

@@ -2,15 +2,15 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
+using Walrus.Runtime.Operations.Health;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
-using Walrus.Server.Tests.Backups;
+using Walrus.Scenario.Tests.Server.Backups;
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Tests that the status says how much is stored, what it takes on disk, and about how much more fits.</summary>
 public sealed class SpaceStatusTests

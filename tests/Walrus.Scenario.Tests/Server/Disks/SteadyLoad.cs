@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Disks;
+namespace Walrus.Scenario.Tests.Server.Disks;
 
 /// <summary>Continuously stores new blobs and reads earlier ones. Requests may fail only while the server restarts.</summary>
 internal sealed class SteadyLoad : IAsyncDisposable

@@ -3,9 +3,10 @@ using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Networks;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Following;
+namespace Walrus.Scenario.Tests.Server.Following;
 
 /// <summary>
 /// The founder is the only orderer and runs one of four nodes. Its clock is ten days behind, and it makes one-day epochs pass in seconds.

@@ -1,10 +1,11 @@
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blocks;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
-using static Walrus.Server.Tests.Following.TwoOperators;
+using static Walrus.Scenario.Tests.Server.Following.TwoOperators;
 
-namespace Walrus.Server.Tests.Following;
+namespace Walrus.Scenario.Tests.Server.Following;
 
 /// <summary>
 /// Tests that a process with <c>--ledger</c> keeps its own journal, and verifies the timestamps and blocks that it receives.

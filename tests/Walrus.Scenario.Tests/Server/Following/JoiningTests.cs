@@ -4,14 +4,17 @@ using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Networks;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Joining;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Following;
+namespace Walrus.Scenario.Tests.Server.Following;
 
 public sealed class JoiningTests
 {

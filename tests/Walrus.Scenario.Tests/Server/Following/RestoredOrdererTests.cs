@@ -1,9 +1,11 @@
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Testing;
-using static Walrus.Server.Tests.Following.TwoOperators;
+using static Walrus.Scenario.Tests.Server.Following.TwoOperators;
 
-namespace Walrus.Server.Tests.Following;
+namespace Walrus.Scenario.Tests.Server.Following;
 
 public sealed class RestoredOrdererTests
 {

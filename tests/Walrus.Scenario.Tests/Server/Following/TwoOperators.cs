@@ -1,9 +1,10 @@
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Following;
+namespace Walrus.Scenario.Tests.Server.Following;
 
 /// <summary>A founder with four nodes that orders a development network, and a second operator with a gateway that follows it.</summary>
 internal sealed class TwoOperators : IAsyncDisposable

@@ -1,4 +1,4 @@
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Limits;
 
 /// <summary>A cgroup with a memory limit. It is a child of the test's own cgroup, so the limits of that one still apply.</summary>
 internal sealed class MemoryGroup(string folder) : IDisposable

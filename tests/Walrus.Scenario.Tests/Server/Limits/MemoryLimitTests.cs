@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Walrus.Client.S3;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Limits;
 
 /// <summary>
 /// Loads a production server that has a memory limit and default budgets. The limit is a cgroup where the test may create one. Otherwise

@@ -1,4 +1,4 @@
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Mistakes;
 
 /// <summary>
 /// The location of a server's ledger, with the operations that an operator might perform on it while the server is stopped.

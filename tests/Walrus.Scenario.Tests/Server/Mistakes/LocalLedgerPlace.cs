@@ -1,4 +1,4 @@
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Mistakes;
 
 /// <summary>The folder <c>ledger</c> in a data folder.</summary>
 internal sealed class LocalLedgerPlace(string data, string backups) : LedgerPlace

@@ -1,7 +1,8 @@
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Mistakes;
 
 /// <summary>A small single-server network for testing operator mistakes with the ledger.</summary>
 internal sealed class MistakenNetwork(string data, LedgerPlace place)

@@ -1,7 +1,7 @@
 using Npgsql;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Mistakes;
 
 /// <summary>A ledger in a PostgreSQL database. Backups are copies of that database.</summary>
 internal sealed class PostgresLedgerPlace(PostgresServer server, string connection) : LedgerPlace

@@ -1,7 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Mistakes;
 
 /// <summary>Tests that a server that is started with the wrong ledger for its slivers explains the problem and changes nothing.</summary>
 public sealed class WrongLedgerTests(PostgresServer postgres)

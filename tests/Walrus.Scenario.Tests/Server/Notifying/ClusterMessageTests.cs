@@ -1,10 +1,11 @@
 using Microsoft.Data.Sqlite;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
-using Walrus.Server.Tests.Disks;
+using Walrus.Ledger.Founding;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Notifying;
+namespace Walrus.Scenario.Tests.Server.Notifying;
 
 /// <summary>Tests a cluster of one process with the nodes, which has no URL, and two gateways with the same URL.</summary>
 public sealed class ClusterMessageTests : IAsyncLifetime

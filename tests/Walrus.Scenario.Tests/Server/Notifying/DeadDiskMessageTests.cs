@@ -1,10 +1,10 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Serving;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Serving;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Notifying;
+namespace Walrus.Scenario.Tests.Server.Notifying;
 
 /// <summary>Tests what the operator of <c>walrus serve</c> is told about a dead disk.</summary>
 [LinuxOnly]

@@ -1,11 +1,11 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Notifying;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Notifying;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Notifying;
+namespace Walrus.Scenario.Tests.Server.Notifying;
 
 internal static class NotifyChecks
 {

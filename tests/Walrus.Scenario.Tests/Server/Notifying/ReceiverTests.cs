@@ -1,11 +1,12 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
-using Walrus.Server.Tests.Disks;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Notifying;
+namespace Walrus.Scenario.Tests.Server.Notifying;
 
 /// <summary>Tests a server whose receiver of messages fails, and the command that tests the receiver.</summary>
 public sealed class ReceiverTests : IAsyncDisposable

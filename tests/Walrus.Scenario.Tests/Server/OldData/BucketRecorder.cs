@@ -1,6 +1,6 @@
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Records the archives with S3 buckets: in SQLite, in PostgreSQL, and in a backup.</summary>
 internal sealed class BucketRecorder(ReleasedPrograms release, string output)

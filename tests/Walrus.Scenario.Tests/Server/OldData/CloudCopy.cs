@@ -3,7 +3,7 @@ using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Copies a storage account to a folder and back: <c>KIND/CONTAINER/NAME</c>, where the kind of a blob is <c>Append</c> or <c>Block</c>.

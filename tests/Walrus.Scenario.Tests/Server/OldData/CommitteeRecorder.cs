@@ -1,7 +1,7 @@
-using Walrus.Client.Founding;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Records a network of four independent operators whose committee orders the ledger.</summary>
 internal sealed class CommitteeRecorder(ReleasedPrograms release, string output)

@@ -1,12 +1,12 @@
 using System.Net;
-using Walrus.Client.Founding;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Storage.Journals;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Records the archives in <c>tests/data</c> with a release, so that later releases can be tested on them.</summary>
 /// <param name="output">The folder for the archives.</param>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Recorded permissions: users and their keys, a bucket with a policy, and a bucket with ACLs.</summary>
 internal static class OldAccess

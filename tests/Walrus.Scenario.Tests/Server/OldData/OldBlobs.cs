@@ -1,14 +1,14 @@
 using System.Net;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Recorded blobs of all kinds: permanent and deletable, tiny and larger, expired and deleted.</summary>
 internal static class OldBlobs

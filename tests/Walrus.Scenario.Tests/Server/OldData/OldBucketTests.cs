@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Backups;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests that S3 data from earlier releases stays usable: objects, versions, locks, permissions and settings, in every kind of database.

@@ -1,4 +1,4 @@
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Fills all recorded buckets, and verifies their contents.</summary>
 internal static class OldBuckets

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Walrus.Cluster.Tests.Upgrades;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 [Suite(Suite.Upgrades)]
 [LinuxOnly]

@@ -1,10 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Tests that the database and the hosts of an earlier release's cluster still work together.</summary>
 [Needs(Tool.Postgres)]

@@ -6,14 +6,15 @@ using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Network.Support.Server;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Storage.Devices;
-using static Walrus.Server.Tests.OldServer;
+using static Walrus.Scenario.Tests.Server.OldData.OldServer;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests a server of an earlier <c>walrus serve</c> that was killed while only its commit log had the last writes. Its bucket is balanced

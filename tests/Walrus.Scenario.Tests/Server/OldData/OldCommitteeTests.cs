@@ -1,8 +1,9 @@
 using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Tests that data from earlier releases stays usable for independent operators whose committee orders the ledger.</summary>
 public sealed class OldCommitteeTests

@@ -2,10 +2,11 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Nodes;
-using Walrus.Server.Tests.Disks;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Nodes;
+using Walrus.Scenario.Tests.Server.Disks;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests that the <c>--disks</c> data from earlier releases stays usable: the labels, <c>disks.json</c> and the indexes in the data folder.

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Manages the <c>--disks</c> folders of a network recorded by an earlier release.</summary>
 internal static class OldDisks

@@ -1,19 +1,20 @@
 using System.Buffers;
 using System.Text.Json;
 using Microsoft.Data.Sqlite;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
 using Walrus.Core.Slivers;
 using Walrus.Gateway.Payments;
-using Walrus.Hosting;
+using Walrus.Hosting.Silos;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Reads each non-ledger format of earlier releases directly with its own reader.</summary>
 public sealed class OldFormatTests

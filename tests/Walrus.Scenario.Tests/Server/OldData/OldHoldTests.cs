@@ -3,8 +3,9 @@ using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.S3;
 using Walrus.Hosting.Backups;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests that a held backup from an earlier release stays usable: the server keeps the held quilt, and the archive restores its files.

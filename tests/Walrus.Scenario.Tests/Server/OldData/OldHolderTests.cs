@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests that a holder of an earlier release keeps their stakes, earnings and votes. The network is saved with the JSON that the command

@@ -1,7 +1,8 @@
 using System.Text.Json;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Tests that a keeper still works with the folder and the contracts of an earlier release.</summary>
 [Needs(Tool.Anvil)]

@@ -1,20 +1,21 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Snapshots;
+using Walrus.Runtime.Replication.State;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Storage.Snapshots;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Reads each ledger format of earlier releases directly with its own reader. A server would silently rebuild an unreadable snapshot, event

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Recorded object locks: retention in both modes, a bucket's default, and a legal hold.</summary>
 internal static class OldLocks

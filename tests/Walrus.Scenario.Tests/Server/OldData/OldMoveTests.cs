@@ -3,9 +3,10 @@ using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Walrus.Client.S3;
 using Walrus.Hosting.Backups;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests that data written by earlier releases is still usable. The data includes objects (compact, merged and converted), undelivered

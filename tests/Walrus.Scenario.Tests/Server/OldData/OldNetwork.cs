@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using Walrus.Client.Founding;
+using Walrus.Ledger.Founding;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// A network that an earlier release recorded in <c>tests/data</c>, unpacked for one test. It has the data folder, the blobs that must be

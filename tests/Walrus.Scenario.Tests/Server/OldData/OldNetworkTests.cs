@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
 using Npgsql;
 using Walrus.Core.Identifiers;
-using Walrus.Server.Tests.Crashes;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Crashes;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests that, after an upgrade, stored blobs are readable, pending uploads can be finished, and the network keeps working.

@@ -3,11 +3,12 @@ using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Providers;
 using Orleans.Storage;
-using Walrus.Grains.Contracts.Nodes;
 using Walrus.Grains.Nodes;
 using Walrus.Hosting.Files;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Contracts;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests that the nodes' state of every release loads with its values. That state names .NET types, and a node whose state cannot be read

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Recorded S3 objects in each kind of storage, an unfinished upload, and a read-only access key.</summary>
 internal static class OldObjects

@@ -1,4 +1,4 @@
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>One operator of a recorded committee, with its folders and options as <c>docs/operators.md</c> sets them up.</summary>
 internal sealed class OldOperator(OldNetwork network, string name, int nodePort)

@@ -1,12 +1,13 @@
 using System.Net;
 using Walrus.Hosting.Recovery.Copies;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Storage.Commits;
 using Walrus.Storage.Devices;
-using static Walrus.Server.Tests.OldServer;
+using static Walrus.Scenario.Tests.Server.OldData.OldServer;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests a server of an earlier <c>walrus serve</c> that was killed after its commit log had begun to overwrite a segment. Behind its last

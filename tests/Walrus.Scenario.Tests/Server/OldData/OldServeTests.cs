@@ -2,11 +2,12 @@ using System.Net;
 using System.Text.Json;
 using Walrus.Client.S3;
 using Walrus.Hosting.Serving;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
-using static Walrus.Server.Tests.OldServer;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Recovery;
+using static Walrus.Scenario.Tests.Server.OldData.OldServer;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests that a server which an earlier <c>walrus serve</c> founded still starts, and that its data folder can be rebuilt from the recovery

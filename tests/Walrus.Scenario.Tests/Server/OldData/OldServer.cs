@@ -2,11 +2,12 @@ using System.Text.Json.Nodes;
 using Walrus.Client.Files;
 using Walrus.Client.Json;
 using Walrus.Hosting.Serving;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>Records, starts and restores a server that an earlier <c>walrus serve</c> founded on four disks.</summary>
 internal static class OldServer

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>A recorded bucket and objects that use each of the remaining settings.</summary>
 internal static class OldSettings

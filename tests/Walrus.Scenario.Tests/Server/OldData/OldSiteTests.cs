@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text.Json;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Tests that collections and sites from earlier releases stay usable. Each published folder is saved with the JSON that the command

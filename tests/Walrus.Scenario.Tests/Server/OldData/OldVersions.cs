@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Recorded object versions. They include a version from before versioning was enabled, noncurrent versions, a version behind a delete

@@ -1,7 +1,6 @@
-using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>The server and the CLI of the release whose data is recorded.</summary>
 internal sealed class ReleasedPrograms(string server, string command)

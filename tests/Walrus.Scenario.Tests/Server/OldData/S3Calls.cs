@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Xml.Linq;
 using Walrus.Client.S3;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.OldData;
 
 /// <summary>
 /// Sends S3 requests written as one line, such as <c>GET /bucket/key?tagging</c>, and extracts values from the responses.

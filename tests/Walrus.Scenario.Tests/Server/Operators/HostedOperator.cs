@@ -5,13 +5,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Ledger;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Consensus;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Operators;
+namespace Walrus.Scenario.Tests.Server.Operators;
 
 /// <summary>
 /// An in-process operator that is set up as described in <c>docs/run/operators.md</c>. Tests can make its network links and its disk fail.

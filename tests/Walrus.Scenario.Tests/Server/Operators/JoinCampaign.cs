@@ -2,14 +2,15 @@ using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Consensus;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Consensus.Peers;
+using Walrus.Runtime.Replication.History;
 using Walrus.Storage.Journals;
 
-namespace Walrus.Server.Tests.Operators;
+namespace Walrus.Scenario.Tests.Server.Operators;
 
 /// <summary>Tests operators that join, lose their data folder, and leave.</summary>
 [Suite(Suite.Operators)]

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Walrus.Server.Tests.Operators;
+namespace Walrus.Scenario.Tests.Server.Operators;
 
 [Suite(Suite.Operators)]
 public sealed class KeyCampaign

@@ -3,7 +3,7 @@ using System.Text;
 using System.Xml.Linq;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Operators;
+namespace Walrus.Scenario.Tests.Server.Operators;
 
 [Suite(Suite.Operators)]
 public sealed class MoveCampaign

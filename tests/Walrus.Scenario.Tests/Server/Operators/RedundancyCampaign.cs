@@ -3,7 +3,7 @@ using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Operators;
+namespace Walrus.Scenario.Tests.Server.Operators;
 
 /// <summary>
 /// Tests seven equal operators, of which two may fail. For each state of one operator, the test makes as many other operators fail as the

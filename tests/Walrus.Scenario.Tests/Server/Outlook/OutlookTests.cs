@@ -7,15 +7,17 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Blobs.Renewing;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Outlook;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Outlook;
+namespace Walrus.Scenario.Tests.Server.Outlook;
 
 /// <summary>Tests the outlook and the jobs of running servers, as <c>walrus status</c> shows them.</summary>
 public sealed class OutlookTests

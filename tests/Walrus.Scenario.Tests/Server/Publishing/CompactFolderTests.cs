@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Server.Tests.Publishing;
+namespace Walrus.Scenario.Tests.Server.Publishing;
 
 /// <summary>Measures the space that a compact collection takes on a default server.</summary>
 public sealed class CompactFolderTests(ITestOutputHelper output) : IDisposable

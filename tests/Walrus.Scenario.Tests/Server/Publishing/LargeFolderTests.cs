@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Client.Ledger;
 
-namespace Walrus.Server.Tests.Publishing;
+namespace Walrus.Scenario.Tests.Server.Publishing;
 
 /// <summary>Tests publishing 100,000 small files and one 3 GB file, with the command and a default server as real processes.</summary>
 [Suite(Suite.Publishing)]

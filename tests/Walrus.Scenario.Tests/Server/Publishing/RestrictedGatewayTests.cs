@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.OldData;
 
-namespace Walrus.Server.Tests.Publishing;
+namespace Walrus.Scenario.Tests.Server.Publishing;
 
 /// <summary>Tests publishing and deleting through a gateway with size limits or a blocklist.</summary>
 public sealed class RestrictedGatewayTests : IDisposable

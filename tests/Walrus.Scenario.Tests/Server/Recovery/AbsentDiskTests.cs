@@ -1,6 +1,6 @@
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests a disk that is absent while the data folder is rebuilt, and comes back later.</summary>
 [LinuxOnly]

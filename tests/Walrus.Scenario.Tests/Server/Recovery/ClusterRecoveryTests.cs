@@ -2,16 +2,18 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
-using Walrus.Server.Tests.Disks;
-using Walrus.Storage.Recovery;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
+using Walrus.Storage.Postgres.Recovery;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests a cluster whose database is lost, or replaced by an older one.</summary>
 [Needs(Tool.Postgres)]

@@ -5,13 +5,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.S3;
 using Walrus.S3.Maintenance.Snapshots;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Storage.Commits;
 using Walrus.Storage.Devices;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests that a change is acknowledged only when enough disks have it.</summary>
 [LinuxOnly]

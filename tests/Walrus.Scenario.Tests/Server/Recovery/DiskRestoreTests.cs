@@ -4,9 +4,9 @@ using Walrus.Client.Json;
 using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance.Snapshots;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>
 /// Tests the safety checks for disks that contain recovery copies of the data folder. The checks run in <c>walrus restore</c> and at server

@@ -1,15 +1,15 @@
 using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
-using Walrus.Server.Tests.Backups;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Server.Backups;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests that a restored server replays only the end of its ledger.</summary>
 public sealed class FastRestoreTests(ITestOutputHelper output)

@@ -2,10 +2,11 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
-using Walrus.Client.Founding;
-using Walrus.Storage.Recovery;
+using Walrus.Ledger.Founding;
+using Walrus.Network.Support.Server;
+using Walrus.Storage.Postgres.Recovery;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Runs two storage hosts and some gateways in the test's process. They share only a secret and a PostgreSQL database.</summary>
 internal sealed class HostedCluster(string database, int gateways) : IAsyncDisposable

@@ -4,10 +4,10 @@ using Walrus.Client.Json;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Recovery.Keys;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 [LinuxOnly]
 public sealed class KeysOnDisksTests : IAsyncDisposable

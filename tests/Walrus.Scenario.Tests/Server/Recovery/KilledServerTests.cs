@@ -2,10 +2,11 @@ using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Hosting.Recovery.Copies;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>
 /// Tests that a killed server can be rebuilt from its disks, and loses no change that it has acknowledged. The server runs in

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Ledger;
@@ -9,11 +8,13 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Replication;
+using Walrus.Scenario.Tests.Server.Mistakes;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>
 /// Generates a data folder whose ledger has many certified blobs, and uses the production code to write a recovery copy of that folder. The
@@ -55,7 +56,7 @@ internal sealed class LongLedger : IAsyncDisposable
             for (int blobs = 0; blobs < blobsPerEpoch; blobs += BlobsPerBlock)
                 StoreBlobs();
 
-            Walrus.Grains.Ledger.LedgerPlace place = new(await AppendAsync(), Machine.Head.Header, Machine.Epoch);
+            Walrus.Runtime.Replication.Replica.LedgerPlace place = new(await AppendAsync(), Machine.Head.Header, Machine.Epoch);
             RecoveryPoint point = new(place, place.Position, _source.Time.GetTimestamp(), Names: null, IsComplete: true, Disks: null)
             {
                 Time = _source.Time.GetUtcNow(),

@@ -1,17 +1,18 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Nodes;
 using Walrus.Ledger.Events;
 using Walrus.Node.Expiry;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance.Snapshots;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests recovery when the data folder is lost while other operations are in progress.</summary>
 [LinuxOnly]

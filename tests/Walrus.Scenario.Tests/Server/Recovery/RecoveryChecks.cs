@@ -1,12 +1,12 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Walrus.Grains.Jobs;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Operations.Time;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 internal static class RecoveryChecks
 {

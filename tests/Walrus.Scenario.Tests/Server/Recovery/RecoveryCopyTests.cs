@@ -1,10 +1,11 @@
 using Walrus.Client.Json;
-using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Recovery.Copies;
-using Walrus.Server.Tests.Disks;
+using Walrus.Node.Healing;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests how a running server updates its recovery copies and reports their status.</summary>
 [LinuxOnly]

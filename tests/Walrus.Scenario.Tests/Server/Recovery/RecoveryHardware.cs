@@ -1,8 +1,9 @@
 using Walrus.Hosting.Hardware;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Simulates disks on which access to the recovery folders can fail or hang, while access to slivers still works.</summary>
 internal sealed class RecoveryHardware(SimulatedDisks disks) : IDiskHardware

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Recovery.Copies;
-using Walrus.Server.Tests.Disks;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Server.Disks;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Runs a production server with S3 on simulated disks, for tests that delete its data folder.</summary>
 internal sealed class RecoverySite : IAsyncDisposable

@@ -2,11 +2,12 @@ using System.Net;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
+using Walrus.Network.Support.Server;
 using Walrus.S3;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Loses a cluster's database several times in a row, and compares each key with a model of what was acknowledged.</summary>
 [Needs(Tool.Postgres)]

@@ -1,10 +1,11 @@
 using System.Globalization;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.History;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Operations.History;
 using Walrus.S3.Catalog;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests when S3 learns of a restore of the ledger that has left its database untouched.</summary>
 [LinuxOnly]

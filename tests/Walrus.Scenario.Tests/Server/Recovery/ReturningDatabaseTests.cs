@@ -1,12 +1,13 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Runtime.MembershipService.SiloMetadata;
-using Walrus.Grains.Placement;
-using Walrus.Storage.Clusters;
-using Walrus.Storage.Recovery;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Placement;
+using Walrus.Storage.Postgres.Clusters;
+using Walrus.Storage.Postgres.Recovery;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests the time in which a cluster has no database, and what a recovery makes of clocks.</summary>
 [Needs(Tool.Postgres)]

@@ -1,10 +1,11 @@
 using System.Globalization;
 using Walrus.Hosting.Recovery.Copies;
-using Walrus.Server.Tests.Disks;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Commits;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests that recovery copies and restores keep their order after a clock that was fast has been corrected.</summary>
 [LinuxOnly]

@@ -3,9 +3,10 @@ using System.Net;
 using System.Text;
 using System.Xml.Linq;
 using Walrus.Client.S3;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Sends S3 requests to a server, and records which changes the server acknowledged.</summary>
 internal sealed class S3Users(string data) : IDisposable

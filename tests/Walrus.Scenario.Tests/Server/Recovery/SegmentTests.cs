@@ -1,12 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Node.Healing;
 using Walrus.S3;
 using Walrus.S3.Maintenance.Snapshots;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests the recovery copies' segments, which keep large changes so that no mark has to copy them.</summary>
 [LinuxOnly]

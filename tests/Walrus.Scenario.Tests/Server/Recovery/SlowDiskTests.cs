@@ -3,17 +3,18 @@ using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Node.Services;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests a disk that stalls for longer than an upload waits, but is not reported as hung yet.</summary>
 [LinuxOnly]

@@ -1,7 +1,7 @@
 using Walrus.Client.Json;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests a recovery on a machine whose disks are mounted below a partition of their own.</summary>
 [LinuxOnly]

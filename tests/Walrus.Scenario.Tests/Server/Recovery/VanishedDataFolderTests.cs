@@ -1,8 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.S3.Maintenance.Snapshots;
+using Walrus.Scenario.Tests.Server.OldData;
 
-namespace Walrus.Server.Tests.Recovery;
+namespace Walrus.Scenario.Tests.Server.Recovery;
 
 /// <summary>Tests a server whose files disappear while it runs. It can still write to those that it has open.</summary>
 [LinuxOnly]

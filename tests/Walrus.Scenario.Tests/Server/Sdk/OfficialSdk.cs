@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests.Sdk;
+namespace Walrus.Scenario.Tests.Server.Sdk;
 
 /// <summary>
 /// Runs the official npm packages with Node.js. <c>ledger.mjs</c> replaces their Sui node with this network's ledger API.

@@ -1,16 +1,17 @@
 using System.Text;
 using System.Text.Json;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Sdk;
+namespace Walrus.Scenario.Tests.Server.Sdk;
 
 /// <summary>
 /// Tests that the official packages <c>@mysten/walrus</c> and <c>@mysten/walrus-wasm</c> can store and read blobs on these nodes.

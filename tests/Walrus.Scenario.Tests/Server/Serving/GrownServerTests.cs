@@ -1,9 +1,9 @@
 using System.Net;
 using Walrus.Client.Json;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Serving;
+namespace Walrus.Scenario.Tests.Server.Serving;
 
 /// <summary>Tests a <c>walrus serve</c> that began on one disk, where its buckets are compact.</summary>
 [LinuxOnly]

@@ -1,13 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Grains.Ledger;
 using Walrus.Hosting.Recovery.Copies;
+using Walrus.Runtime.Replication;
 using Walrus.S3.Content;
 using Walrus.S3.Content.Room;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Serving;
+namespace Walrus.Scenario.Tests.Server.Serving;
 
 /// <summary>Tests which files between 64 and 256 KiB <c>walrus serve</c> acknowledges before they have a blob.</summary>
 [LinuxOnly]

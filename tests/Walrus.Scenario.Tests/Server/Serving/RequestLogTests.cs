@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Xml.Linq;
 
-namespace Walrus.Server.Tests.Serving;
+namespace Walrus.Scenario.Tests.Server.Serving;
 
 /// <summary>Tests that <c>--s3-request-log</c> tells what has happened to each key.</summary>
 [LinuxOnly]

@@ -1,9 +1,9 @@
 using Walrus.Client.Json;
 using Walrus.Hosting.Serving;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Serving;
+namespace Walrus.Scenario.Tests.Server.Serving;
 
 /// <summary>Tests what a recovery of <c>walrus serve</c> does with its keys and settings.</summary>
 [LinuxOnly]

@@ -2,10 +2,11 @@ using System.Net;
 using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Serving;
+namespace Walrus.Scenario.Tests.Server.Serving;
 
 [LinuxOnly]
 public sealed class ServedServerTests : IAsyncDisposable

@@ -6,10 +6,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Files;
 using Walrus.Client.S3;
 using Walrus.Hosting.Serving;
+using Walrus.Network.Support.Server;
 using Walrus.S3.Protocol.Requests;
-using Walrus.Server.Tests.Disks;
+using Walrus.Scenario.Tests.Server.Disks;
 
-namespace Walrus.Server.Tests.Serving;
+namespace Walrus.Scenario.Tests.Server.Serving;
 
 /// <summary>Runs <c>walrus serve</c> in this process, on simulated disks.</summary>
 internal sealed class ServedSite : IAsyncDisposable

@@ -4,15 +4,16 @@ using Walrus.Client.Json;
 using Walrus.Client.Reading;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
 using Walrus.Hosting.Options;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Serving;
+namespace Walrus.Scenario.Tests.Server.Serving;
 
 /// <summary>Tests that the loss of blobs that nothing needs stops neither the start nor the rebuild of <c>walrus serve</c>.</summary>
 [LinuxOnly]

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 [Needs(Tool.Shell)]
 public sealed class FileLimitTests

@@ -1,7 +1,8 @@
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 /// <summary>Tests an ordinary run of the server, from its startup banner to its shutdown.</summary>
 public sealed class FirstScreenTests

@@ -1,8 +1,9 @@
 using Npgsql;
 using StackExchange.Redis;
+using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 /// <summary>Tests that a server that cannot continue prints the reason, and exits with a code that informs its supervisor.</summary>
 public sealed class GiveUpTests(PostgresServer postgres)

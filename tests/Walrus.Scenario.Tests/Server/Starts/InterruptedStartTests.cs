@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Start;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 /// <summary>Tests that a start can be killed after each of its changes.</summary>
 [LinuxOnly]

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Npgsql;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 /// <summary>Tests that a server waits for a database that starts later, as after a power failure or in a new Kubernetes release.</summary>
 [LinuxOnly]

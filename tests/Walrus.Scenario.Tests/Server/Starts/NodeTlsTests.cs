@@ -2,8 +2,9 @@ using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 public sealed class NodeTlsTests : IDisposable
 {

@@ -3,12 +3,14 @@ using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Ledger;
-using Walrus.Server.Tests.Disks;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Ordering;
+using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 public sealed class PortChangeTests
 {

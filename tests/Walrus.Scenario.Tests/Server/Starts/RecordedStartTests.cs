@@ -2,8 +2,9 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 /// <summary>
 /// Replays the starts in <c>starts-1.4.txt</c>, which were recorded with release 1.4.0. To record them again, set

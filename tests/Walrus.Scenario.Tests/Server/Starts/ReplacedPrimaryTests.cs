@@ -4,7 +4,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
 using Walrus.Support.Servers;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 [Needs(Tool.Postgres)]
 public sealed class ReplacedPrimaryTests

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 /// <summary>Tests that a server that cannot start prints one line that names the option or file at fault.</summary>
 public sealed class StartRefusalTests : IDisposable

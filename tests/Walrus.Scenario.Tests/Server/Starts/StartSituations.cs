@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Storage.Bookmarks;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 /// <summary>Arranges the data folder and the disks of a stopped server, as an operator's mistakes and restores would leave them.</summary>
 internal sealed class StartSituations : IAsyncDisposable

@@ -5,8 +5,9 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Walrus.Client.S3;
 using Walrus.Hosting.Gateway;
+using Walrus.Network.Support.Server;
 
-namespace Walrus.Server.Tests;
+namespace Walrus.Scenario.Tests.Server.Starts;
 
 /// <summary>Tests that a server that is asked to stop exits with code 0 and prints nothing.</summary>
 [LinuxOnly]

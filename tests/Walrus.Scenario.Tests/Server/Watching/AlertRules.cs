@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>Uses Prometheus to evaluate the rules of <c>deploy/alerts.yml</c> against a server's metrics.</summary>
 internal static class AlertRules

@@ -4,7 +4,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>Checks the alert rules, the dashboard and their documentation against the metrics that a running server exports.</summary>
 public sealed partial class AlertTests(WatchedNetwork network) : IClassFixture<WatchedNetwork>

@@ -1,10 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
-using Walrus.Grains.Outlook;
-using Walrus.Server.Tests.Backups;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Runtime.Operations.Outlook;
+using Walrus.Scenario.Tests.Server.Backups;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 public sealed class BucketMetricTests
 {

@@ -1,7 +1,7 @@
 using System.Text;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>
 /// Runs the whole server with a wall clock that jumps, because Orleans reads that clock in places where it cannot be replaced.

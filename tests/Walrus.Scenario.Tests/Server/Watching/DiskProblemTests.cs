@@ -1,12 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Client.Founding;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Payments;
-using Walrus.Server.Tests.Backups;
+using Walrus.Ledger.Founding;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Backups;
 using Walrus.Storage.Spooling;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>Tests that a server reports file failures in <c>/health</c> for as long as they last.</summary>
 public sealed class DiskProblemTests

@@ -1,16 +1,16 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.Cli.Tests.Support;
 using Walrus.Dashboard;
 using Walrus.Dashboard.Http;
 using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Nodes;
+using Walrus.Network.Support.Cli.Support;
 using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Nodes;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 public sealed class ExpelledNodeTests : BunitContext
 {

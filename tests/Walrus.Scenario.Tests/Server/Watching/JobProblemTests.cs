@@ -2,13 +2,14 @@ using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Challenges;
 using Walrus.Grains.Epochs;
-using Walrus.Grains.Health;
-using Walrus.Grains.Jobs;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 public sealed class JobProblemTests
 {

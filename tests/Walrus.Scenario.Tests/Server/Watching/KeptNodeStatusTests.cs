@@ -1,11 +1,11 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains.Nodes;
 using Walrus.Node.Lifecycle;
+using Walrus.Runtime.Nodes;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 public sealed class KeptNodeStatusTests
 {

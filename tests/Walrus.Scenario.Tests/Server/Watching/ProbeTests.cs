@@ -1,11 +1,11 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Server.Tests.Backups;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Scenario.Tests.Server.Backups;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>Tests the paths that load balancers and rollouts probe.</summary>
 public sealed class ProbeTests : IAsyncLifetime

@@ -6,24 +6,28 @@ using Walrus.Client.Health;
 using Walrus.Core.Messages;
 using Walrus.Gateway.Payments;
 using Walrus.Grains;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Health;
-using Walrus.Hosting.Nodes;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Server;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
+using Walrus.Support.Stores;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>Tests that a process reports when it is partitioned, behind the ledger, out of funds or out of space.</summary>
 public sealed class ProblemTests : IAsyncLifetime
@@ -210,7 +214,7 @@ public sealed class ProblemTests : IAsyncLifetime
     public async Task A_process_that_cannot_write_its_events_reports_it_and_still_follows_the_ledger()
     {
         NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow());
-        LedgerFounding founding = new(_network.Genesis, new BlsAggregateVerifier());
+        LedgerFounding founding = new(_network.LedgerGenesis, new BlsAggregateVerifier());
         using LedgerReplica replica = new(_network.Journal, founding, clock, events: DispatchProxy.Create<ILedgerEventLog, FullDisk>());
         HealthRegistry registry = CreateBoard();
         NetworkProblems problems = ActivatorUtilities.CreateInstance<NetworkProblems>(Services, registry, replica);

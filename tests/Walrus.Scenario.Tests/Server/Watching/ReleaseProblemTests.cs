@@ -8,13 +8,9 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains;
-using Walrus.Grains.Health;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Nodes;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Nodes;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Blocks;
@@ -25,11 +21,18 @@ using Walrus.Ledger.Governance;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
+using Walrus.Node.Healing;
 using Walrus.Node.Services;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>Tests that a process reports when the network's rules are older or newer than its release.</summary>
 public sealed class ReleaseProblemTests
@@ -79,7 +82,7 @@ public sealed class ReleaseProblemTests
         await Assert.ThrowsAsync<LedgerRefusedException>(() => ProposeAsync(network, (Feature)900));
         await using MemoryLedgerJournal journal = await CopyAsLaterReleaseAsync(network.Journal);
         NetworkClock clock = new(TimeProvider.System, network.Services(0).GetRequiredService<NetworkClock>().GetUtcNow());
-        using LedgerReplica replica = new(journal, new LedgerFounding(network.Genesis, new BlsAggregateVerifier()), clock);
+        using LedgerReplica replica = new(journal, new LedgerFounding(network.LedgerGenesis, new BlsAggregateVerifier()), clock);
 
         await replica.StartAsync(Cancel);
         IOException behind = await Assert.ThrowsAsync<IOException>(() => replica.CatchUpAsync(Cancel));

@@ -1,4 +1,6 @@
-namespace Walrus.Server.Tests.Watching;
+using Walrus.Network.Support.Server;
+
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 public sealed class RoleOffTests
 {

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>
 /// A snapshot of <c>/metrics</c>. A server exports the meters of its whole process, including those of other tests. A test that hosts the

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>An OpenTelemetry (OTLP) collector on loopback that records the spans that it receives.</summary>
 internal sealed class TraceCollector : IAsyncDisposable

@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Net;
 using Google.Protobuf;
+using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>Tests the traces that a collector receives from a server with Aspire's settings.</summary>
 public sealed class TraceTests(WatchedNetwork network) : IClassFixture<WatchedNetwork>

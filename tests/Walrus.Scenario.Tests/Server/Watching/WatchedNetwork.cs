@@ -1,6 +1,6 @@
 using Walrus.Testing;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>A server that sends traces to a test collector. Telemetry is configured only through the variables that Aspire sets.</summary>
 public sealed class WatchedNetwork : IAsyncLifetime

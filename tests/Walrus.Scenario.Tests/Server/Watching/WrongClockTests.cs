@@ -2,12 +2,13 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
-using Walrus.Grains.Time;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Maintenance;
-using Walrus.Server.Tests.Disks;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.OldData;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Watching;
+namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>Tests that a production server destroys nothing because of its clock, and catches up after it was switched off.</summary>
 [LinuxOnly]

@@ -7,7 +7,7 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser.Nft;
 
 /// <summary>Accesses the sample's network and chain directly, without going through its page.</summary>
 internal sealed class NftNetwork(JsonNode settings) : IDisposable

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser.Nft;
 
 /// <summary>Starts the sample with its single command, using packages from this build.</summary>
 public sealed class NftSample : IAsyncLifetime

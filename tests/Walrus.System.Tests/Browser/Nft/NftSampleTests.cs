@@ -3,7 +3,7 @@ using System.Net;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser.Nft;
 
 [Suite(Suite.Contracts)]
 [Needs(Tool.Chromium, Tool.Anvil, Tool.TypeScript)]

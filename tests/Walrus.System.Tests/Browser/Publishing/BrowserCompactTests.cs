@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Playwright;
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser.Publishing;
 
 /// <summary>Tampers with the gateway's responses, to test that the TypeScript client in Chromium verifies compact blobs.</summary>
 /// <remarks>These tests have their own network, because a compact blob changes what the dashboard tells the other tests.</remarks>

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser.Publishing;
 
 /// <summary>Exchanges encrypted blobs between the TypeScript client in Chromium, the .NET client and the command.</summary>
 [Needs(Tool.Chromium, Tool.TypeScript)]

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Playwright;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser.Publishing;
 
 /// <summary>Opens a page that can load the TypeScript client as <c>client.js</c>, and its encoder as <c>encoder.wasm</c>.</summary>
 internal static class ClientPage

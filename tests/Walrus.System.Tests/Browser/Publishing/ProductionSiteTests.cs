@@ -1,7 +1,7 @@
 using Microsoft.Playwright;
 using Walrus.Support.Servers;
 
-namespace Walrus.Browser.Tests;
+namespace Walrus.System.Tests.Browser.Publishing;
 
 /// <summary>Publishes the output of real build tools with the CLI, and reads it from the URLs that the CLI prints.</summary>
 [Suite(Suite.Publishing), Needs(Tool.Chromium, Tool.Nginx)]

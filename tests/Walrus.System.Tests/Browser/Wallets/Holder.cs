@@ -4,7 +4,7 @@ using Microsoft.Playwright;
 using Walrus.Core.Identifiers;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests.Wallets;
+namespace Walrus.System.Tests.Browser.Wallets;
 
 /// <summary>A person who uses the wallet by keyboard alone. Everything that their browser sends is recorded.</summary>
 internal sealed class Holder : IAsyncDisposable

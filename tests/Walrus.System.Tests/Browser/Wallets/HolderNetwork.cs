@@ -6,7 +6,7 @@ using Walrus.Ledger.Objects;
 using Walrus.Support.Ledgers;
 using Walrus.Testing;
 
-namespace Walrus.Browser.Tests.Wallets;
+namespace Walrus.System.Tests.Browser.Wallets;
 
 /// <summary>A network whose founders have so little stake that one holder matters.</summary>
 internal sealed class HolderNetwork(WalrusNetwork network, WalrusAddresses addresses) : IAsyncDisposable

@@ -5,7 +5,7 @@ using Walrus.Ledger.Objects;
 using Walrus.Testing;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests.Wallets;
+namespace Walrus.System.Tests.Browser.Wallets;
 
 [Suite(Suite.Dashboard), Needs(Tool.Chromium)]
 public sealed class HolderStoryTests(Browser browser) : IClassFixture<Browser>

@@ -1,11 +1,11 @@
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
-using Walrus.Client.Founding;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Browser.Tests.Wallets;
+namespace Walrus.System.Tests.Browser.Wallets;
 
 [Suite(Suite.Dashboard), Needs(Tool.Chromium)]
 public sealed partial class WalletTests(Browser browser) : IClassFixture<Browser>
@@ -184,7 +184,7 @@ public sealed partial class WalletTests(Browser browser) : IClassFixture<Browser
               return panel.textContent;
             }
             """,
-            new Uri(network.Dashboard, Dashboard.Http.EmbeddedFiles.UrlOf("wallet.js")).ToString());
+            new Uri(network.Dashboard, Walrus.Dashboard.Http.EmbeddedFiles.UrlOf("wallet.js")).ToString());
         Assert.StartsWith("This page has no wallet, because stored web pages are served from the same", text, StringComparison.Ordinal);
     }
 

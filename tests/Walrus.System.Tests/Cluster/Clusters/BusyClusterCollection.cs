@@ -1,4 +1,4 @@
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster.Clusters;
 
 /// <summary>Runs its tests serially, because two busy clusters overload two processors and gateways then reject requests.</summary>
 [CollectionDefinition(nameof(BusyClusterCollection), DisableParallelization = true)]

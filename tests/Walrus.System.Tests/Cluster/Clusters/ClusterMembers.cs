@@ -5,7 +5,7 @@ using Microsoft.Data.Sqlite;
 using Npgsql;
 using StackExchange.Redis;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster.Clusters;
 
 /// <summary>An entry in the cluster's membership table.</summary>
 /// <param name="SiloPort">The port that the process uses for silo-to-silo traffic.</param>

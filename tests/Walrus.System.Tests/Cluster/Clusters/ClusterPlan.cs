@@ -1,4 +1,4 @@
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster.Clusters;
 
 /// <summary>Describes a cluster to start. Each storage node and each gateway runs in its own process.</summary>
 internal sealed record ClusterPlan(Membership Membership, int Nodes, int Shards, int Gateways = 2)

@@ -1,14 +1,14 @@
 using Walrus.Core.Bcs;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Snapshots;
+using Walrus.Runtime.Replication;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster.Clusters;
 
 /// <summary>
 /// Generates, in minutes, the journal of a network that has run for years. It appends valid empty blocks in batches of thousands with the

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster.Clusters;
 
 /// <summary>The store for a cluster's membership table. With PostgreSQL or Redis, the ledger's journal is in PostgreSQL.</summary>
 public enum Membership

@@ -1,13 +1,15 @@
 using System.Diagnostics;
 using Azure.Storage.Blobs;
 using Npgsql;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Storage.Azure.Journals;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster.Clusters;
 
 /// <summary>The storage for a journal that several processes can access.</summary>
 public enum SharedJournal

@@ -1,10 +1,10 @@
 using System.Net;
 using Npgsql;
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Deployments;
-using Walrus.Cluster.Tests.Security;
+using Walrus.System.Tests.Cluster.Deployments;
+using Walrus.System.Tests.Cluster.Security;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster.Clusters;
 
 /// <summary>
 /// Runs nodes and S3 gateways as the chart does, but on loopback: founded from one secret, with TLS between them, and without development

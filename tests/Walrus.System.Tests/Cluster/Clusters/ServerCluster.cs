@@ -1,15 +1,16 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Npgsql;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
 
-namespace Walrus.Cluster.Tests;
+namespace Walrus.System.Tests.Cluster.Clusters;
 
 /// <summary>
 /// Runs storage nodes and gateways as separate processes on loopback. They use the test's servers for membership and for the shared ledger

@@ -2,8 +2,9 @@ using System.Diagnostics;
 using System.Net;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
+using Walrus.System.Tests.Cluster.Clusters;
 
-namespace Walrus.Cluster.Tests.Compact;
+namespace Walrus.System.Tests.Cluster.Compact;
 
 /// <summary>Stores without retries in a cluster with the settings of a new one, while its processes restart and freeze.</summary>
 [Suite(Suite.Compact)]

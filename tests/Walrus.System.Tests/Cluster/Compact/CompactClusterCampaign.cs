@@ -1,8 +1,9 @@
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
+using Walrus.System.Tests.Cluster.Upgrades;
 
-namespace Walrus.Cluster.Tests.Compact;
+namespace Walrus.System.Tests.Cluster.Compact;
 
 /// <summary>Uses a bucket without retries while the processes of a cluster restart, freeze and are upgraded.</summary>
 [Suite(Suite.Compact)]

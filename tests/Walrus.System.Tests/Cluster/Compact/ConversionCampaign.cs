@@ -2,9 +2,11 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Upgrades;
+using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
+using Walrus.System.Tests.Cluster.Upgrades;
 
-namespace Walrus.Cluster.Tests.Compact;
+namespace Walrus.System.Tests.Cluster.Compact;
 
 /// <summary>Converts a bucket that release 1.2 has filled.</summary>
 [Suite(Suite.Compact)]

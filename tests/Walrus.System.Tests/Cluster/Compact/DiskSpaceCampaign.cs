@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Walrus.Client.S3;
 
-namespace Walrus.Cluster.Tests.Compact;
+namespace Walrus.System.Tests.Cluster.Compact;
 
 /// <summary>Measures what compact objects really take on the disks of ten nodes with 301 shards.</summary>
 [Suite(Suite.Compact)]

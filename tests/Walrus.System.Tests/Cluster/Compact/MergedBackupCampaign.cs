@@ -1,7 +1,9 @@
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Upgrades;
+using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
+using Walrus.System.Tests.Cluster.Upgrades;
 
-namespace Walrus.Cluster.Tests.Compact;
+namespace Walrus.System.Tests.Cluster.Compact;
 
 /// <summary>Restores archives of release 1.2 and of this release after this release has merged small blobs for a month.</summary>
 [Suite(Suite.Backups)]

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using Walrus.Client.S3;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
 
-namespace Walrus.Cluster.Tests.Compact;
+namespace Walrus.System.Tests.Cluster.Compact;
 
 /// <summary>A server process with the default ten nodes and 301 shards. Its development controls let a test skip long waits.</summary>
 internal sealed class SingleServer : IAsyncDisposable

@@ -5,7 +5,7 @@ using System.Xml.Linq;
 using Walrus.Client.S3;
 using Walrus.Support.Stores;
 
-namespace Walrus.Cluster.Tests.Compact;
+namespace Walrus.System.Tests.Cluster.Compact;
 
 /// <summary>A version that S3 has acknowledged.</summary>
 internal sealed record StoredVersion(string Key, string Id, string ETag, byte[] Hash);

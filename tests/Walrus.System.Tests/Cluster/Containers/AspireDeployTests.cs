@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Microsoft.Playwright;
-using Walrus.Browser.Tests;
 using Walrus.Support.Hosts;
 using Walrus.Support.Stores;
+using Walrus.System.Tests.Browser;
 using static Microsoft.Playwright.Assertions;
 
-namespace Walrus.Cluster.Tests.Containers;
+namespace Walrus.System.Tests.Cluster.Containers;
 
 /// <summary>Deploys as <c>docs/run/deploy.md</c> says, and uses what the deployment prints.</summary>
 [Suite(Suite.Containers)]
@@ -75,9 +75,9 @@ public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : 
         Assert.StartsWith("Forwarding from", await forward.StandardOutput.ReadLineAsync(), StringComparison.Ordinal);
         string[] key = (await cluster.KubectlAsync("exec walrus-gateway-0 -- grep _KEY /data/s3.env")).Split('\n', '=');
         string launcher = Path.Combine(lab.Folder, "chromium");
-        await File.WriteAllTextAsync(launcher, $"#!/bin/sh\nexec {string.Join(' ', lab.Enter)} {Browser.Tests.Browser.Chromium} \"$@\"\n");
+        await File.WriteAllTextAsync(launcher, $"#!/bin/sh\nexec {string.Join(' ', lab.Enter)} {Browser.Browser.Chromium} \"$@\"\n");
         await lab.RunAsync($"chmod +x {launcher}");
-        await using Browser.Tests.Browser browser = new() { Program = launcher };
+        await using Browser.Browser browser = new() { Program = launcher };
         await browser.InitializeAsync();
         await using Window window = await browser.OpenAsync(new Uri("http://127.0.0.1:31416/"));
         IPage page = window.Page;

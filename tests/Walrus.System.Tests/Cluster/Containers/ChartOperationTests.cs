@@ -4,7 +4,7 @@ using Amazon.S3.Model;
 using Walrus.Client.Json;
 using Walrus.Support.Stores;
 
-namespace Walrus.Cluster.Tests.Containers;
+namespace Walrus.System.Tests.Cluster.Containers;
 
 /// <summary>Operates a release of the chart as <c>docs/run/kubernetes.md</c> says, while clients use it.</summary>
 [Suite(Suite.Containers)]

@@ -1,6 +1,6 @@
-using static Walrus.Cluster.Tests.Containers.DockerHost;
+using static Walrus.System.Tests.Cluster.Containers.DockerHost;
 
-namespace Walrus.Cluster.Tests.Containers;
+namespace Walrus.System.Tests.Cluster.Containers;
 
 /// <summary>Runs both Compose files with the manual's commands.</summary>
 [Collection(nameof(LabCollection))]

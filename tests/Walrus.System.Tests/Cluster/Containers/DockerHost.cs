@@ -1,7 +1,7 @@
-using Walrus.Cluster.Tests.Pages;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Pages;
 
-namespace Walrus.Cluster.Tests.Containers;
+namespace Walrus.System.Tests.Cluster.Containers;
 
 /// <summary>One test's use of the lab's Docker engine. Its scripts run in a folder of their own, which has a file named photo.</summary>
 internal sealed class DockerHost(Lab lab) : IAsyncDisposable

@@ -2,10 +2,11 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Support.Hosts;
+using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Upgrades;
 
-namespace Walrus.Cluster.Tests.Containers;
+namespace Walrus.System.Tests.Cluster.Containers;
 
 /// <summary>
 /// The machine of <c>tests/lab</c>, with a real Docker engine and a registry. It has no route out, so its tests can use any port. It ends

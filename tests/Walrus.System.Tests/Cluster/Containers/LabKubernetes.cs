@@ -3,9 +3,9 @@ using System.Text.Json;
 using Amazon.Runtime;
 using Amazon.S3;
 using Walrus.Client.Json;
-using Walrus.Cluster.Tests.Pages;
+using Walrus.System.Tests.Cluster.Pages;
 
-namespace Walrus.Cluster.Tests.Containers;
+namespace Walrus.System.Tests.Cluster.Containers;
 
 /// <summary>The lab's Kubernetes, and the release <c>walrus</c> in its namespace <c>walrus</c>.</summary>
 public sealed class LabKubernetes(Lab lab) : IAsyncLifetime

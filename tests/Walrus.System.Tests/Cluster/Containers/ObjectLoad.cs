@@ -4,7 +4,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Walrus.Support.Stores;
 
-namespace Walrus.Cluster.Tests.Containers;
+namespace Walrus.System.Tests.Cluster.Containers;
 
 /// <summary>Clients that keep storing and reading objects. They retry only as the SDK does, and record every request that fails.</summary>
 internal sealed class ObjectLoad : IAsyncDisposable

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Tests the rules in <c>deploy/alerts.yml</c> with Prometheus's own promtool.</summary>
 [Needs(Tool.Promtool)]

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using k8s.Models;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Checks that the container image that the SDK builds for the server matches the deployment manifests.</summary>
 public sealed class ContainerImageTests

@@ -1,7 +1,7 @@
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>A network of empty hosts and a PostgreSQL server, on which a test runs a deployment.</summary>
 internal sealed class DeploymentHosts(HostNetwork network, HostDatabase database) : IAsyncDisposable

@@ -1,8 +1,8 @@
-using Walrus.Cluster.Tests.Pages;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Pages;
 using static Walrus.Support.Hosts.HostKubernetes;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Tests the chart in <c>deploy/helm</c> with the real Helm and Kubernetes programs, but without containers.</summary>
 [Suite(Suite.Deployments)]

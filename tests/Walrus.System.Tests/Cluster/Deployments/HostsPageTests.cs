@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Walrus.Cluster.Tests.Pages;
 using Walrus.Support.Hosts;
-using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
+using Walrus.System.Tests.Cluster.Pages;
+using static Walrus.System.Tests.Cluster.Deployments.DeploymentHosts;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Runs each code block of <c>docs/run/cluster.md</c> on the hosts that the page specifies.</summary>
 [Needs(Tool.Hosts, Tool.Postgres, Tool.S3Clients)]

@@ -1,8 +1,9 @@
 using System.Net;
-using Walrus.Cluster.Tests.Compact;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
+using Walrus.System.Tests.Cluster.Compact;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 [Suite(Suite.Deployments)]
 [Needs(Tool.Postgres)]

@@ -1,6 +1,6 @@
 using Walrus.Hosting.Options;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Finds options in a deployment that the server does not recognize and that would prevent it from starting.</summary>
 internal static class KnownOptions

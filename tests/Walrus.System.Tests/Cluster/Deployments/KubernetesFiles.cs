@@ -2,7 +2,7 @@ using k8s;
 using YamlDotNet.Serialization;
 using YamlDotNet.Serialization.NamingConventions;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Reads the files in <c>deploy/kubernetes</c>.</summary>
 internal static class KubernetesFiles

@@ -2,11 +2,11 @@ using System.Net;
 using System.Text.Json;
 using k8s.Models;
 using Npgsql;
-using Walrus.Cluster.Tests.Pages;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Pages;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Checks that the processes described in <c>deploy/kubernetes</c> form a working network.</summary>
 public sealed class KubernetesTests(PostgresServer postgres) : IDisposable

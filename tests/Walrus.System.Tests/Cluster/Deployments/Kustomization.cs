@@ -1,4 +1,4 @@
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>The fields of <c>kustomization.yaml</c> that the project uses. Any other field makes deserialization fail.</summary>
 internal sealed class Kustomization

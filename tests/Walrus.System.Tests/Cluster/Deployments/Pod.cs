@@ -1,6 +1,7 @@
+using System.Globalization;
 using k8s.Models;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>
 /// Describes one pod of a StatefulSet as a local process. It has the same arguments and environment, with local ports, addresses and
@@ -53,7 +54,7 @@ internal sealed class Pod
 
     /// <summary>Returns the local port for a named container port.</summary>
     public int PortOf(string name) => int.Parse(
-        _places[$"{Container.Ports.Single(port => port.Name == name).ContainerPort}"], System.Globalization.CultureInfo.InvariantCulture);
+        _places[$"{Container.Ports.Single(port => port.Name == name).ContainerPort}"], CultureInfo.InvariantCulture);
 
     private string Resolve(V1EnvVarSource source, Kustomization secrets, string folder) => source switch
     {

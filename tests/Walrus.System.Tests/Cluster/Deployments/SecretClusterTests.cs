@@ -1,11 +1,11 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Support.Hosts;
-using static Walrus.Cluster.Tests.Deployments.DeploymentHosts;
+using Walrus.System.Tests.Cluster.Hosts;
+using static Walrus.System.Tests.Cluster.Deployments.DeploymentHosts;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Tests two other ways to set up a cluster with a secret: from the Aspire manifest, and by migrating from key files.</summary>
 [Suite(Suite.Deployments)]

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using Walrus.Support.Hosts;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Runs <c>walrus serve</c> on a host that has its own disks and <c>/var/lib</c>, and connects to it from another host.</summary>
 [Needs(Tool.Hosts, Tool.Shell)]
@@ -113,7 +113,7 @@ public sealed class ServeTests : IAsyncLifetime
     {
         const string Warning = "The gateway on port 21415 takes uploads without a token";
         HostService server = _server.Start(
-            [.. Hosts.HostCluster.Server, "--bind", "0.0.0.0", "--open-gateway", "true", "--nodes", "1", "--shards", "4", .. Ports]);
+            [.. Walrus.System.Tests.Cluster.Hosts.HostCluster.Server, "--bind", "0.0.0.0", "--open-gateway", "true", "--nodes", "1", "--shards", "4", .. Ports]);
         await server.WaitForLineAsync(static line => line == "ready");
 
         Assert.True(server.HasPrinted(Warning));

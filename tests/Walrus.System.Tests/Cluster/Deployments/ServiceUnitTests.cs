@@ -1,4 +1,4 @@
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Tests the systemd units in <c>deploy</c>, which are for deployments without containers.</summary>
 public sealed class ServiceUnitTests : IDisposable

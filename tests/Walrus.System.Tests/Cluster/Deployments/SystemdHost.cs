@@ -1,6 +1,6 @@
 using Walrus.Support.Hosts;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>
 /// A host that runs a real systemd. It is a user's manager that runs as root, in a new cgroup and in the host's namespaces. It builds a

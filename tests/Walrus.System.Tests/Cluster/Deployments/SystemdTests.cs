@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Runs the unit of <c>walrus serve --print-unit</c> under a real systemd, on XFS disks.</summary>
 [Suite(Suite.Deployments)]

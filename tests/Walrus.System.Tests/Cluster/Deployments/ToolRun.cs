@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Walrus.Cluster.Tests.Deployments;
+namespace Walrus.System.Tests.Cluster.Deployments;
 
 /// <summary>Runs an external tool and captures its exit code and output.</summary>
 internal sealed record ToolRun(int ExitCode, string Output, string Error)

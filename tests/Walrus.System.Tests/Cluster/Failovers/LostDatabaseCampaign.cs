@@ -5,8 +5,9 @@ using Npgsql;
 using Walrus.Client.Json;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
+using Walrus.System.Tests.Cluster.Clusters;
 
-namespace Walrus.Cluster.Tests.Failovers;
+namespace Walrus.System.Tests.Cluster.Failovers;
 
 /// <summary>Takes the database away from four nodes and two gateways, and brings them back with <c>walrus cluster recover</c>.</summary>
 [Suite(Suite.Failovers)]

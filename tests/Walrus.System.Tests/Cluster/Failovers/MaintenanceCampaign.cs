@@ -1,4 +1,6 @@
-namespace Walrus.Cluster.Tests.Failovers;
+using Walrus.System.Tests.Cluster.Clusters;
+
+namespace Walrus.System.Tests.Cluster.Failovers;
 
 /// <summary>Runs a cluster under load through the ordinary work of a database's administrator. The cluster knows only one name.</summary>
 [Suite(Suite.Failovers)]

@@ -4,9 +4,10 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Partitions;
+using Walrus.System.Tests.Cluster.Clusters;
+using Walrus.System.Tests.Cluster.Partitions;
 
-namespace Walrus.Cluster.Tests.Failovers;
+namespace Walrus.System.Tests.Cluster.Failovers;
 
 /// <summary>A request and its result. The status is 0 if no response arrived.</summary>
 internal sealed record Attempt(RequestKind Kind, int Gateway, TimeSpan Start, TimeSpan End, HttpStatusCode Status)

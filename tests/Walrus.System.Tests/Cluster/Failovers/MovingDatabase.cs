@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using Npgsql;
-using Walrus.Cluster.Tests.Pages;
-using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Pages;
 
-namespace Walrus.Cluster.Tests.Failovers;
+namespace Walrus.System.Tests.Cluster.Failovers;
 
 /// <summary>
 /// A primary and its synchronous standby behind one name, as a Service of Kubernetes or a virtual address is. When the name moves, open

@@ -1,4 +1,6 @@
-namespace Walrus.Cluster.Tests.Failovers;
+using Walrus.System.Tests.Cluster.Clusters;
+
+namespace Walrus.System.Tests.Cluster.Failovers;
 
 /// <summary>Runs a cluster under load while its database replaces the primary again and again.</summary>
 [Suite(Suite.Failovers)]

@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using Walrus.Cluster.Tests.Pages;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Pages;
 
-namespace Walrus.Cluster.Tests.Failovers;
+namespace Walrus.System.Tests.Cluster.Failovers;
 
 /// <summary>Three members of Patroni in strict synchronous mode, and their etcd.</summary>
 internal sealed class PatroniDatabase : IAsyncDisposable

@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using Npgsql;
-using Walrus.Cluster.Tests.Deployments;
-using Walrus.Cluster.Tests.Pages;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Deployments;
+using Walrus.System.Tests.Cluster.Pages;
 
-namespace Walrus.Cluster.Tests.Failovers;
+namespace Walrus.System.Tests.Cluster.Failovers;
 
 /// <summary>One machine of the database: Patroni and its PostgreSQL on loopback, with the configuration from the manual.</summary>
 internal sealed class PatroniMember(string name, string folder, int etcdPort) : IAsyncDisposable

@@ -1,6 +1,7 @@
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
 
-namespace Walrus.Cluster.Tests.Failovers;
+namespace Walrus.System.Tests.Cluster.Failovers;
 
 /// <summary>Puts a complete dump into an empty database, while four nodes and two gateways run under load.</summary>
 [Suite(Suite.Failovers)]

@@ -1,13 +1,14 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Pages;
 using Walrus.Core.Identifiers;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Pages;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests.Hosts;
+namespace Walrus.System.Tests.Cluster.Hosts;
 
 /// <summary>Converts a single server into a cluster with the commands in <c>docs/run/cluster.md</c>.</summary>
 [Suite(Suite.Hosts)]
@@ -191,7 +192,7 @@ public sealed class GrowthCampaign(ITestOutputHelper output) : IAsyncLifetime
         using HttpRequestMessage request = signer.CreateRequest(body is null ? HttpMethod.Get : HttpMethod.Put, path, body: body);
         using HttpResponseMessage response = await http.SendAsync(request);
         byte[] answer = await response.Content.ReadAsByteArrayAsync();
-        Assert.True(response.IsSuccessStatusCode, $"{path}: {response.StatusCode} {System.Text.Encoding.UTF8.GetString(answer)}");
+        Assert.True(response.IsSuccessStatusCode, $"{path}: {response.StatusCode} {Encoding.UTF8.GetString(answer)}");
         return answer;
     }
 }

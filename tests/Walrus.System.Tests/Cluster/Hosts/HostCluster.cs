@@ -1,8 +1,9 @@
 using System.Net;
 using Walrus.Client.S3;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Clusters;
 
-namespace Walrus.Cluster.Tests.Hosts;
+namespace Walrus.System.Tests.Cluster.Hosts;
 
 /// <summary>Describes a cluster to create on test hosts.</summary>
 internal sealed record HostPlan(int Nodes = 4, int Gateways = 2, int Shards = 10, string Epoch = "1h")

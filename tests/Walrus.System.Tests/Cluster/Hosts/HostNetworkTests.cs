@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using Walrus.Support.Hosts;
 
-namespace Walrus.Cluster.Tests.Hosts;
+namespace Walrus.System.Tests.Cluster.Hosts;
 
 /// <summary>Checks that the simulated network faults really occur, because the multi-host campaigns depend on them.</summary>
 [Suite(Suite.Hosts)]

@@ -5,7 +5,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Support.Hosts;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests.Hosts;
+namespace Walrus.System.Tests.Cluster.Hosts;
 
 /// <summary>Performs routine node operations on a multi-host cluster, using the commands in the manual.</summary>
 [Suite(Suite.Hosts)]

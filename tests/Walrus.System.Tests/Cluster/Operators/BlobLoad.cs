@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using Walrus.Core.Identifiers;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>Stores blobs through operators that may be down, and records every blob that was acknowledged.</summary>
 internal sealed class BlobLoad(OperatorNetwork network)

@@ -8,7 +8,7 @@ using Walrus.Core.Bcs;
 using Walrus.Support.Hosts;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>
 /// Checks that seven independent operators survive a simultaneous crash, a partition of three of them, and the loss of the founder.

@@ -1,6 +1,6 @@
-using Walrus.Cluster.Tests.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>Tests an operator that loses its data folder, including the record of the messages that its node has signed.</summary>
 [Suite(Suite.Operators)]

@@ -1,14 +1,15 @@
 using System.Text.Json;
-using Walrus.Client.Founding;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
-using Walrus.Cluster.Tests.Hosts;
-using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Support.Hosts;
+using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Hosts;
+using Walrus.System.Tests.Cluster.Upgrades;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>The server and the command-line tool of one release.</summary>
 internal sealed record Release(string[] Server, string Command)

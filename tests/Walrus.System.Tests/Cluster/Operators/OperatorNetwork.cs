@@ -2,7 +2,7 @@ using Walrus.Core.Bcs;
 using Walrus.Ledger.Networks;
 using Walrus.Support.Hosts;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>
 /// A network with a host for each operator and one for clients. The operators' logs are interleaved with the test's output.

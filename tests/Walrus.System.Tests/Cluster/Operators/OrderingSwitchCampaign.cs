@@ -1,11 +1,12 @@
 using System.Security.Cryptography;
 using Walrus.Client.Json;
-using Walrus.Cluster.Tests.Hosts;
-using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
+using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Hosts;
+using Walrus.System.Tests.Cluster.Upgrades;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>Upgrades a network that predates committee ordering, and then enables committee ordering by a vote.</summary>
 [Suite(Suite.Operators)]

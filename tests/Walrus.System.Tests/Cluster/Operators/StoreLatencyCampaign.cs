@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>Measures the latency of sequential 1 KB writes among seven operators, with a 100 ms round trip on every link.</summary>
 [Suite(Suite.Operators)]

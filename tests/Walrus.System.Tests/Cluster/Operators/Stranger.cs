@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
@@ -10,10 +9,11 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>Simulates an attacker who has some WAL and can reach the node ports of the test's own operators.</summary>
 internal sealed class Stranger : IDisposable

@@ -7,7 +7,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>
 /// Runs four operators as real processes while a <see cref="Stranger"/> performs all of its attacks at once. The threat model requires

@@ -1,13 +1,13 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.Cluster.Tests.Operators;
+namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>
 /// Compares four operators of this release with four of 1.0.0. The same load alternates between the two networks, so that background

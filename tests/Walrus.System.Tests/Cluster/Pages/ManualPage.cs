@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Walrus.Cluster.Tests.Pages;
+namespace Walrus.System.Tests.Cluster.Pages;
 
 /// <summary>The commands of one section of a page, in the order in which they appear.</summary>
 internal sealed record PageSection(string Heading, string Commands);

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 
-namespace Walrus.Cluster.Tests.Pages;
+namespace Walrus.System.Tests.Cluster.Pages;
 
 /// <summary>
 /// Simulates a shell into which a reader pastes the code blocks of a page. It exits at the first command that fails. The page's ports and

@@ -1,16 +1,17 @@
 using System.Net;
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Networks;
-using Walrus.Storage.Journals;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Partitions;
+namespace Walrus.System.Tests.Cluster.Partitions;
 
 /// <summary>Tests a cluster against PostgreSQL's default limit of 100 connections, and against a database that stops responding.</summary>
 [Suite(Suite.Partitions)]

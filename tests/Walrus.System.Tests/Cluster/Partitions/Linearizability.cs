@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace Walrus.Cluster.Tests.Partitions;
+namespace Walrus.System.Tests.Cluster.Partitions;
 
 /// <summary>A read or a write of one key, as its client saw it. A null value means that the key is absent.</summary>
 /// <param name="IsWrite">True for a write or a delete, and false for a read.</param>

@@ -1,4 +1,4 @@
-namespace Walrus.Cluster.Tests.Partitions;
+namespace Walrus.System.Tests.Cluster.Partitions;
 
 /// <summary>
 /// Tests the linearizability checker. In a history, "w a 0 1" is a write of the value a from second 0 to second 1. "-" means no value, and

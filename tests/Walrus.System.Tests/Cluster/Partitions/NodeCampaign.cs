@@ -1,8 +1,8 @@
 using System.Net;
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Partitions;
+namespace Walrus.System.Tests.Cluster.Partitions;
 
 /// <summary>Tests a storage node that is partitioned from the network or moves to a new address.</summary>
 [Suite(Suite.Partitions)]

@@ -1,7 +1,7 @@
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Partitions;
+namespace Walrus.System.Tests.Cluster.Partitions;
 
 /// <summary>
 /// Checks that another process takes over after any kind of partition of the orderer, and that no process restarts more than once.

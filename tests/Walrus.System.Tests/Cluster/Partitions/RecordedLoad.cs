@@ -5,10 +5,10 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Partitions;
+namespace Walrus.System.Tests.Cluster.Partitions;
 
 internal enum RequestKind
 {

@@ -1,12 +1,12 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text;
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Networks;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Partitions;
+namespace Walrus.System.Tests.Cluster.Partitions;
 
 /// <summary>Runs a multi-host cluster under a recorded load to test one fault. Measurements and logs go to the test output.</summary>
 internal sealed class Trial : IAsyncDisposable

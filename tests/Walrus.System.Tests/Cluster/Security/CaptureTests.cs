@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using Walrus.Client.S3;
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Core.Signatures;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Security;
+namespace Walrus.System.Tests.Cluster.Security;
 
 /// <summary>Captures every packet of a cluster during startup and under load, and searches the capture for the clients' data.</summary>
 [Suite(Suite.Hosts)]

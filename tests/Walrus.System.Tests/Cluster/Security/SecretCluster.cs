@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Security;
+namespace Walrus.System.Tests.Cluster.Security;
 
 /// <summary>Starts the hosts of a <see cref="HostCluster"/> from a secret alone, without its genesis file and keys.</summary>
 internal static class SecretCluster

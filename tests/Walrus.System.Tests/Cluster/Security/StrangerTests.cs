@@ -1,8 +1,8 @@
-using Walrus.Cluster.Tests.Hosts;
 using Walrus.Core.Signatures;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
-namespace Walrus.Cluster.Tests.Security;
+namespace Walrus.System.Tests.Cluster.Security;
 
 /// <summary>Checks that a cluster with a secret rejects unauthorized processes on its network.</summary>
 [Suite(Suite.Hosts)]

@@ -2,9 +2,10 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
+using Walrus.System.Tests.Cluster.Clusters;
 using Walrus.Testing;
 
-namespace Walrus.Cluster.Tests.Upgrades;
+namespace Walrus.System.Tests.Cluster.Upgrades;
 
 /// <summary>A failed request, with the index of its gateway and the time at which it started.</summary>
 internal sealed record FailedAttempt(string What, int Gateway, TimeSpan At, Exception Failure)

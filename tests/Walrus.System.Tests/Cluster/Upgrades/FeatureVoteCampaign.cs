@@ -1,8 +1,8 @@
 using System.Text.Json;
-using Walrus.Cluster.Tests.Operators;
-using static Walrus.Cluster.Tests.Upgrades.ReleasedServer;
+using Walrus.System.Tests.Cluster.Operators;
+using static Walrus.Support.Servers.ReleasedServer;
 
-namespace Walrus.Cluster.Tests.Upgrades;
+namespace Walrus.System.Tests.Cluster.Upgrades;
 
 /// <summary>Four operators upgrade from an earlier release one at a time under load, and then vote to enable the new rules.</summary>
 [Suite(Suite.Upgrades)]

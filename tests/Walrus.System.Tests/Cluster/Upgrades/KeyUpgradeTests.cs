@@ -1,7 +1,8 @@
 using Walrus.Client.S3;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
 
-namespace Walrus.Cluster.Tests.Upgrades;
+namespace Walrus.System.Tests.Cluster.Upgrades;
 
 /// <summary>Tests access keys while a cluster is upgraded from release 1.3, and after one gateway is downgraded again.</summary>
 [Suite(Suite.Upgrades)]

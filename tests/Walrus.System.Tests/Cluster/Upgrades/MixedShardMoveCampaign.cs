@@ -1,7 +1,9 @@
+using System.Globalization;
 using Walrus.Client.Ledger;
-using Walrus.Cluster.Tests.Operators;
+using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Operators;
 
-namespace Walrus.Cluster.Tests.Upgrades;
+namespace Walrus.System.Tests.Cluster.Upgrades;
 
 /// <summary>Tests shard transfers between nodes of an earlier release and nodes of the current release.</summary>
 [Suite(Suite.Upgrades)]
@@ -49,5 +51,5 @@ public sealed class MixedShardMoveCampaign(ITestOutputHelper output)
 
     private static async Task<long> CountTransferredAsync(OperatorHost at) => long.Parse(
         await at.RunAsync("curl -s $WALRUS_URL/metrics | awk '/^walrus_transfer_slivers/ { sum += $2 } END { printf \"%d\", sum }'"),
-        System.Globalization.CultureInfo.InvariantCulture);
+        CultureInfo.InvariantCulture);
 }

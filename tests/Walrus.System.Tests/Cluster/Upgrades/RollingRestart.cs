@@ -1,8 +1,9 @@
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Parameters;
+using Walrus.System.Tests.Cluster.Clusters;
 
-namespace Walrus.Cluster.Tests.Upgrades;
+namespace Walrus.System.Tests.Cluster.Upgrades;
 
 /// <summary>
 /// Restarts a cluster's processes one at a time under load. The only failure that clients may see is an unreachable gateway.

@@ -1,9 +1,10 @@
 using Walrus.Client.Ledger;
-using Walrus.Cluster.Tests.Deployments;
-using Walrus.Cluster.Tests.Security;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
+using Walrus.System.Tests.Cluster.Deployments;
+using Walrus.System.Tests.Cluster.Security;
 
-namespace Walrus.Cluster.Tests.Upgrades;
+namespace Walrus.System.Tests.Cluster.Upgrades;
 
 /// <summary>Upgrades a cluster's processes one at a time, while clients store and read blobs and epochs change.</summary>
 [Suite(Suite.Upgrades)]

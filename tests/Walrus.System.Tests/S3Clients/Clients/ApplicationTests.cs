@@ -1,4 +1,6 @@
-namespace Walrus.S3.Clients.Tests;
+using Walrus.System.Tests.S3Clients.Places;
+
+namespace Walrus.System.Tests.S3Clients.Clients;
 
 [Suite(Suite.S3Clients)]
 [Needs(Tool.LatestS3Clients)]

@@ -1,7 +1,8 @@
 using Amazon.S3;
 using Amazon.S3.Transfer;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Clients;
 
 /// <summary>The regular tests, which run Debian's clients against one server with a small amount of data.</summary>
 public sealed class SmallTreeTests(OneServer place) : CommonClients(place, isCampaign: false), IClassFixture<OneServer>;

@@ -1,8 +1,9 @@
 using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Clients;
 
 /// <summary>
 /// Runs tools that back up a database continuously. They store hundreds of small objects one at a time, so each begins as a blob of its

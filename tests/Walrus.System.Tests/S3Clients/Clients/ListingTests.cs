@@ -2,8 +2,9 @@ using System.Collections.Specialized;
 using System.Web;
 using Walrus.Client.S3;
 using Walrus.Support.Listing;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Clients;
 
 [Suite(Suite.S3Clients)]
 [Needs(Tool.LatestS3Clients)]

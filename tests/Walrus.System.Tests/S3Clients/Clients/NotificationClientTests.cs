@@ -1,6 +1,7 @@
 using Walrus.Support.Servers;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Clients;
 
 [Suite(Suite.S3Clients)]
 [Needs(Tool.LatestS3Clients)]

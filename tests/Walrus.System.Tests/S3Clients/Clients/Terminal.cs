@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Clients;
 
 /// <summary>
 /// A shell with an empty home folder and a unique bucket name, in which all clients are configured for one deployment. It runs Debian's

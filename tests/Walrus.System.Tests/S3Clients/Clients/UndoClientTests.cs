@@ -1,8 +1,9 @@
 using System.Text;
 using System.Xml.Linq;
 using Walrus.Client.S3;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Clients;
 
 /// <summary>Runs the destructive everyday commands of four tools with the root key, in a bucket with undo.</summary>
 [Suite(Suite.S3Clients)]

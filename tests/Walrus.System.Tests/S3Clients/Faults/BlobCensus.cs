@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Walrus.Client.Ledger;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Faults;
 
 /// <summary>A blob that holds part of an object. If the blob is a quilt, the patch identifies the file in it.</summary>
 internal sealed record Piece(string Blob, string? Patch);

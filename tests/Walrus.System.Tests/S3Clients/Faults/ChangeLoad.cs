@@ -8,8 +8,9 @@ using Amazon.S3.Model;
 using Amazon.S3.Transfer;
 using Walrus.Client.Http;
 using Walrus.Client.S3;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Faults;
 
 /// <summary>
 /// Stores, overwrites and deletes objects at random, and tracks the values that each key may have: its last acknowledged value, or a later

@@ -1,6 +1,8 @@
 using Walrus.Client.Http;
+using Walrus.System.Tests.S3Clients.Clients;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Faults;
 
 /// <summary>Runs the fault tests with the gateway, database and nodes in one process, so they all crash together.</summary>
 [Suite(Suite.S3Faults)]

@@ -1,8 +1,10 @@
 using System.Globalization;
 using Walrus.Client.Ledger;
 using Walrus.Core.Parameters;
+using Walrus.System.Tests.S3Clients.Clients;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Faults;
 
 [Suite(Suite.S3Faults)]
 [Needs(Tool.LatestS3Clients)]

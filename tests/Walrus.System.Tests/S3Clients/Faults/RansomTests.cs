@@ -3,15 +3,16 @@ using System.Text.Json;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Microsoft.Data.Sqlite;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Founding;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Faults;
 
 /// <summary>Checks that versions locked in compliance mode survive an attacker who has the disk and the keys of the S3 host.</summary>
 [Suite(Suite.Backups)]

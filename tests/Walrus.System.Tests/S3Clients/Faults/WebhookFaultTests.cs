@@ -3,8 +3,9 @@ using System.Diagnostics;
 using System.Text;
 using Walrus.Client.S3;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.S3Clients.Places;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Faults;
 
 /// <summary>Tests webhooks with real processes and the production limits.</summary>
 [Suite(Suite.S3Faults)]

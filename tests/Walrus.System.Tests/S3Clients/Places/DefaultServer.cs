@@ -1,6 +1,6 @@
 using Walrus.Client.S3;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Places;
 
 /// <summary>A single process with the nodes, shards and epochs of a production server, behind an nginx proxy that terminates TLS.</summary>
 internal sealed class DefaultServer : Place

@@ -1,4 +1,4 @@
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Places;
 
 /// <summary>A server that <c>walrus serve</c> has just founded on four folders, with its defaults for S3.</summary>
 public sealed class NewlyServed : Place

@@ -1,6 +1,5 @@
 using Amazon.Runtime;
 using Amazon.S3;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
@@ -9,10 +8,11 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Places;
 
 /// <summary>An S3 server that hosts no storage nodes and has only its own key.</summary>
 internal sealed record S3Host(string Folder, ServerProcessHandle Process, AmazonS3Client Sdk)

@@ -1,12 +1,13 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
-using Walrus.Client.Founding;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Places;
 
 /// <summary>A development network of real processes that serves S3. A killed process restarts with the same folder and ports.</summary>
 public abstract class Place : IAsyncLifetime
@@ -27,7 +28,7 @@ public abstract class Place : IAsyncLifetime
     public Dictionary<string, string> Environment { get; } = [];
 
     /// <summary>The highest peak working set of any running server.</summary>
-    public long PeakMemory => Servers.Max(name => System.Diagnostics.Process.GetProcessById(Find(name).Id).PeakWorkingSet64);
+    public long PeakMemory => Servers.Max(name => Process.GetProcessById(Find(name).Id).PeakWorkingSet64);
 
     public string SecretKey { get; } = RandomNumberGenerator.GetHexString(40);
 
@@ -40,7 +41,7 @@ public abstract class Place : IAsyncLifetime
     /// <summary>A client for the first gateway, which is used for the ledger API and the development controls.</summary>
     public HttpClient Gateway { get; } = new() { Timeout = TimeSpan.FromMinutes(5) };
 
-    public LedgerClient Ledger => new(Gateway);
+    internal LedgerClient Ledger => new(Gateway);
 
     /// <summary>The names of the servers, in the order in which they were started.</summary>
     public IReadOnlyCollection<string> Servers => _launchers.Keys;
@@ -61,7 +62,7 @@ public abstract class Place : IAsyncLifetime
 
     protected string Folder => _folder.Path;
 
-    protected KeyRing Keys => new(Path.Combine(Folder, "keys"), seed: null);
+    private protected KeyRing Keys => new(Path.Combine(Folder, "keys"), seed: null);
 
     public abstract ValueTask InitializeAsync();
 

@@ -1,8 +1,8 @@
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
+using Walrus.Ledger.Founding;
 using Walrus.Support.Servers;
 
-namespace Walrus.S3.Clients.Tests;
+namespace Walrus.System.Tests.S3Clients.Places;
 
 /// <summary>
 /// Two gateways behind an nginx load balancer that terminates TLS. One PostgreSQL server holds the S3 catalog, the ledger and the

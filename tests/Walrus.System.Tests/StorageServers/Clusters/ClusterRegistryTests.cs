@@ -3,16 +3,16 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Npgsql;
-using Walrus.Client.Founding;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Founding;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
-using Walrus.Storage.Clusters;
-using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Clusters;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
 
-namespace Walrus.Storage.Servers.Tests.Clusters;
+namespace Walrus.System.Tests.StorageServers.Clusters;
 
 [Needs(Tool.Postgres)]
 public sealed class ClusterRegistryTests(PostgresServer server) : IAsyncLifetime

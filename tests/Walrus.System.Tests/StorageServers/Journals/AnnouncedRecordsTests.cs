@@ -1,8 +1,10 @@
 using Npgsql;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
 
-namespace Walrus.Storage.Servers.Tests.Journals;
+namespace Walrus.System.Tests.StorageServers.Journals;
 
 [Needs(Tool.Postgres)]
 public sealed class AnnouncedRecordsTests(PostgresServer server)

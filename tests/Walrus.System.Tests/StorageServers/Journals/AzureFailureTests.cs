@@ -2,11 +2,12 @@ using Azure.Core;
 using Azure.Core.Pipeline;
 using Azure.Identity;
 using Azure.Storage.Blobs;
+using Walrus.Storage.Azure.Journals;
 using Walrus.Storage.Journals;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Journals;
+namespace Walrus.System.Tests.StorageServers.Journals;
 
 /// <summary>Checks that the journal throws an <see cref="IOException"/> for every kind of Azure outage, and recovers later.</summary>
 [Needs(Tool.Azurite)]

@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using Azure.Core;
 using Azure.Core.Pipeline;
 using Azure.Storage.Blobs;
-using Walrus.Storage.Journals;
+using Walrus.Storage.Azure.Journals;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Journals;
+namespace Walrus.System.Tests.StorageServers.Journals;
 
 /// <summary>Counts the requests that a follower of an Azure journal sends, because each request costs money.</summary>
 [Needs(Tool.Azurite)]

@@ -1,24 +1,28 @@
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Azure.Storage.Blobs.Specialized;
+using Walrus.Storage.Azure.Journals;
 using Walrus.Storage.Journals;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Journals;
+namespace Walrus.System.Tests.StorageServers.Journals;
 
 [Needs(Tool.Azurite)]
-public sealed class AzureLedgerJournalTests(AzuriteServer server) : AzureLedgerJournalConformance(server, new AzureJournalOptions());
+public sealed class AzureLedgerJournalTests(AzuriteServer server) : AzureLedgerJournalConformance(server);
 
 /// <summary>Uses segments so small that nearly every append starts a new one, and blocks so small that records are split.</summary>
 [Needs(Tool.Azurite)]
-public sealed class AzureLedgerJournalWithSmallSegmentsTests(AzuriteServer server) : AzureLedgerJournalConformance(
-    server, new AzureJournalOptions { SegmentBytes = 300, SegmentBlocks = 20, BlockBytes = 50 });
-
-public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJournalOptions options) : LedgerJournalConformance
+public sealed class AzureLedgerJournalWithSmallSegmentsTests(AzuriteServer server) : AzureLedgerJournalConformance(server)
 {
-    private readonly AzureJournalOptions _options = options with { PollInterval = TimeSpan.FromMilliseconds(5) };
+    private protected override AzureJournalOptions Options => base.Options with { SegmentBytes = 300, SegmentBlocks = 20, BlockBytes = 50 };
+}
+
+public abstract class AzureLedgerJournalConformance(AzuriteServer server) : LedgerJournalConformance
+{
     private BlobContainerClient _container = null!;
+
+    private protected virtual AzureJournalOptions Options => new() { PollInterval = TimeSpan.FromMilliseconds(5) };
 
     public override async ValueTask InitializeAsync()
     {
@@ -26,7 +30,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
         await base.InitializeAsync();
     }
 
-    protected override ILedgerJournal Create() => new AzureLedgerJournal(_container, _options);
+    private protected override ILedgerJournal Create() => new AzureLedgerJournal(_container, Options);
 
     [Fact]
     public async Task The_slower_of_two_writers_gets_a_conflict_and_writes_nothing()
@@ -88,7 +92,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a")], Cancel);
         int segments = (await NamesAsync()).Count;
-        await _container.GetAppendBlobClient(AzureSegmentHead.BlobName(_options.Prefix, segments + 1))
+        await _container.GetAppendBlobClient(AzureSegmentHead.BlobName(Options.Prefix, segments + 1))
             .CreateAsync(cancellationToken: Cancel);
         await using ILedgerJournal second = Create();
         Assert.Equal([(0, "a")], await ReadAsync(second, 0));
@@ -153,7 +157,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
         var nobody = new BlobContainerClient(
             "DefaultEndpointsProtocol=http;AccountName=a;AccountKey=a2V5;BlobEndpoint=http://127.0.0.1:1/a;", "c",
             new BlobClientOptions { Retry = { MaxRetries = 1, Delay = TimeSpan.FromMilliseconds(1) } });
-        await using var journal = new AzureLedgerJournal(nobody, _options);
+        await using var journal = new AzureLedgerJournal(nobody, Options);
         IOException error = await Assert.ThrowsAsync<IOException>(async () => await journal.AcquireWriterAsync(Cancel));
         Assert.Contains("127.0.0.1:1", error.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<IOException>(async () => await journal.GetHeadAsync(Cancel));
@@ -183,7 +187,7 @@ public abstract class AzureLedgerJournalConformance(AzuriteServer server, AzureJ
     private async Task<List<string>> NamesAsync()
     {
         List<string> names = [];
-        await foreach (BlobItem item in _container.GetBlobsAsync(BlobTraits.None, BlobStates.None, _options.Prefix, Cancel))
+        await foreach (BlobItem item in _container.GetBlobsAsync(BlobTraits.None, BlobStates.None, Options.Prefix, Cancel))
             names.Add(item.Name);
         return names;
     }

@@ -1,10 +1,13 @@
 using System.Diagnostics;
+using System.Globalization;
 using Npgsql;
+using Walrus.Storage;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Journals;
+namespace Walrus.System.Tests.StorageServers.Journals;
 
 /// <summary>Tests the PostgreSQL journal on a dedicated server, because the tests crash the server and end its sessions.</summary>
 [Needs(Tool.Postgres)]
@@ -25,7 +28,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
         await base.InitializeAsync();
     }
 
-    protected override ILedgerJournal Create() => new PostgresLedgerJournal(_connectionString, _options);
+    private protected override ILedgerJournal Create() => new PostgresLedgerJournal(_connectionString, _options);
 
     [Fact]
     public async Task A_second_writer_is_locked_out_until_the_first_is_closed()
@@ -243,7 +246,7 @@ public sealed class PostgresLedgerJournalTests(PostgresServer server) : LedgerJo
         await Journal.AcquireWriterAsync(Cancel);
         await Journal.AppendAsync(0, [Bytes.Of("a"), Bytes.Of("b"), Bytes.Of("c"), Bytes.Of("d")], Cancel);
         await Journal.DisposeAsync();
-        await ExecuteAsync(string.Format(System.Globalization.CultureInfo.InvariantCulture, damage, _options.Schema));
+        await ExecuteAsync(string.Format(CultureInfo.InvariantCulture, damage, _options.Schema));
         return Create();
     }
 

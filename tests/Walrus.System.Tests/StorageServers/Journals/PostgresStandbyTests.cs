@@ -1,12 +1,13 @@
 using System.Security.Cryptography;
 using Npgsql;
-using Walrus.Client.Founding;
-using Walrus.Storage.Clusters;
+using Walrus.Ledger.Founding;
 using Walrus.Storage.Journals;
+using Walrus.Storage.Postgres.Clusters;
+using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Journals;
+namespace Walrus.System.Tests.StorageServers.Journals;
 
 /// <summary>
 /// Checks that no record is acknowledged while the database's synchronous standby is down. These tests have their own server, because the

@@ -1,8 +1,9 @@
 using Walrus.Storage.Journals;
-using Walrus.Storage.Recovery;
+using Walrus.Storage.Postgres.Journals;
+using Walrus.Storage.Postgres.Recovery;
 using Walrus.Support.Servers;
 
-namespace Walrus.Storage.Servers.Tests.Recovery;
+namespace Walrus.System.Tests.StorageServers.Recovery;
 
 [Needs(Tool.Postgres)]
 public sealed class GuardedJournalTests(PostgresServer postgres) : IAsyncLifetime

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
 using Walrus.Core.Identifiers;
-using Walrus.Storage.Slivers.Bundles;
+using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Support.Servers;
 
-namespace Walrus.Storage.Servers.Tests.Slivers;
+namespace Walrus.System.Tests.StorageServers.Slivers;
 
 /// <summary>A test fixture with one node's Azure container and an index folder for each host that the node runs on.</summary>
 internal sealed class BundleBench(BlobContainerClient container, string connection) : IAsyncDisposable

@@ -1,9 +1,9 @@
+using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Storage.Slivers;
-using Walrus.Storage.Slivers.Bundles;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Slivers;
+namespace Walrus.System.Tests.StorageServers.Slivers;
 
 [Needs(Tool.Azurite)]
 public sealed class BundleContractTests(AzuriteServer server) : BundleContract(server, isReliable: true);
@@ -27,7 +27,7 @@ public abstract class BundleContract(AzuriteServer server, bool isReliable) : Sl
         static SliverKey[] ListAll(ISliverStore store) => [.. store.ListBlobs(null, 1000).SelectMany(store.ListSlivers)];
     }
 
-    protected override async ValueTask<ISliverStore> CreateAsync()
+    private protected override async ValueTask<ISliverStore> CreateAsync()
     {
         _bench = await BundleBench.CreateAsync(server);
         if (!isReliable)

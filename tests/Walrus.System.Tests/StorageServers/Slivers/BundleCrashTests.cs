@@ -1,10 +1,11 @@
 using Walrus.Core.Identifiers;
+using Walrus.Storage;
+using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Storage.Slivers;
-using Walrus.Storage.Slivers.Bundles;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Slivers;
+namespace Walrus.System.Tests.StorageServers.Slivers;
 
 /// <summary>Disconnects a store at each of its writes and deletions in turn, then reopens it from its disk state at that moment.</summary>
 [Suite(Suite.Crashes)]

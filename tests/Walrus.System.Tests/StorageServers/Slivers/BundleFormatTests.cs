@@ -1,8 +1,9 @@
+using Walrus.Storage;
+using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Storage.Slivers;
-using Walrus.Storage.Slivers.Bundles;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Slivers;
+namespace Walrus.System.Tests.StorageServers.Slivers;
 
 /// <summary>Checks the bundle format against golden bytes that were computed independently from the specification.</summary>
 public sealed class BundleFormatTests

@@ -1,12 +1,13 @@
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Specialized;
 using Walrus.Core.Identifiers;
+using Walrus.Storage;
+using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Storage.Slivers;
-using Walrus.Storage.Slivers.Bundles;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Slivers;
+namespace Walrus.System.Tests.StorageServers.Slivers;
 
 /// <summary>Tests the Azure bundle store. Each test begins with a store that has one bundle.</summary>
 [Needs(Tool.Azurite)]

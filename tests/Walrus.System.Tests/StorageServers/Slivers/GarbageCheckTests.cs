@@ -1,10 +1,11 @@
 using Walrus.Core.Identifiers;
+using Walrus.Storage;
+using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Storage.Slivers;
-using Walrus.Storage.Slivers.Bundles;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
-namespace Walrus.Storage.Servers.Tests.Slivers;
+namespace Walrus.System.Tests.StorageServers.Slivers;
 
 /// <summary>Checks that an incorrect index never causes live data to be deleted. Each test begins with one bundle of a live blob.</summary>
 [Needs(Tool.Azurite)]

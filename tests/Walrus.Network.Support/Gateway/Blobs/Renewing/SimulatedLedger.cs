@@ -1,15 +1,17 @@
+using Walrus.Gateway;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Collections;
-using Walrus.Grains.Contracts.Ledger;
-using Walrus.Grains.Ledger;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Execution;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Pool;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Gateway.Tests.Blobs.Renewing;
+namespace Walrus.Network.Support.Gateway.Blobs.Renewing;
 
 /// <summary>
 /// A real ledger that receives transactions in random order on a single thread. Nonces are assigned on arrival, so they cannot prevent a

@@ -3,9 +3,10 @@ using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Collections;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Gateway.Blobs.Renewing;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Gateway.Tests.Blobs.Renewing;
+namespace Walrus.Network.Tests.Gateway.Blobs.Renewing;
 
 public sealed class RenewalServiceTests
 {

@@ -2,19 +2,20 @@ using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
+using Walrus.Gateway;
 using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Collections;
 using Walrus.Gateway.Publishing;
-using Walrus.Grains.Jobs;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.Support.Ledgers;
 using Walrus.Testing;
 
-namespace Walrus.Gateway.Tests.Blobs.Renewing;
+namespace Walrus.Scenario.Tests.Gateway.Blobs.Renewing;
 
 /// <summary>Tests renewals on a network of four operators whose committee orders the ledger and charges fees.</summary>
 public sealed class CommitteeRenewalTests(ITestOutputHelper output)

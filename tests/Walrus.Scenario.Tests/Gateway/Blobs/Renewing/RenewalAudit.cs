@@ -1,14 +1,14 @@
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Blobs.Renewing;
-using Walrus.Grains.Outlook;
 using Walrus.Ledger;
 using Walrus.Ledger.Events;
 using Walrus.Ledger.Fees;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Gateway.Tests.Blobs.Renewing;
+namespace Walrus.Scenario.Tests.Gateway.Blobs.Renewing;
 
 /// <summary>A blob of one storage unit and its history. A blob without a payer has its own funds.</summary>
 internal sealed class WatchedBlob(ObjectId id, RenewalPayer? payer)

@@ -4,9 +4,10 @@ using Walrus.Gateway.Collections;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.Gateway.Blobs.Renewing;
 using Walrus.Support.Ledgers;
 
-namespace Walrus.Gateway.Tests.Blobs.Renewing;
+namespace Walrus.Scenario.Tests.Gateway.Blobs.Renewing;
 
 /// <summary>
 /// Simulates ten years of daily epochs on the real ledger, with fees. Three gateways race to renew kept blobs, an account's own blobs (as

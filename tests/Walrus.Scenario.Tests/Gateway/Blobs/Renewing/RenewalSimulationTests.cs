@@ -1,4 +1,4 @@
-namespace Walrus.Gateway.Tests.Blobs.Renewing;
+namespace Walrus.Scenario.Tests.Gateway.Blobs.Renewing;
 
 /// <summary>
 /// Checks that funded blobs never expire, nothing is paid for twice, price spikes cost little, and a warning precedes every expiry.

@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Tests.Networks.Load;
+namespace Walrus.Scenario.Tests.Grains.Networks.Load;
 
 /// <summary>The request rates, concurrency and blob sizes of a load test.</summary>
 internal sealed record LoadPlan

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks.Load;
+namespace Walrus.Scenario.Tests.Grains.Networks.Load;
 
 /// <summary>Stores and reads blobs at the given rates until it is stopped. Every byte that is read is verified.</summary>
 internal sealed class MixedLoad(WalrusNetwork network, LoadPlan plan, TimeProvider time)

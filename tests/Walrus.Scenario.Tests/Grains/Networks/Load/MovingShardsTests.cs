@@ -2,12 +2,11 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Committees;
 using Walrus.Client.Recovery;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Contracts.Nodes;
-using Walrus.Grains.Contracts.Slivers;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks.Load;
+namespace Walrus.Scenario.Tests.Grains.Networks.Load;
 
 /// <summary>Verifies that no read of a certified blob fails while shards change owners in every epoch under load.</summary>
 public sealed class MovingShardsTests

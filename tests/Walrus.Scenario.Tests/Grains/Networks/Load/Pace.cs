@@ -1,4 +1,4 @@
-namespace Walrus.Grains.Tests.Networks.Load;
+namespace Walrus.Scenario.Tests.Grains.Networks.Load;
 
 /// <summary>
 /// Paces any number of workers to a shared rate. A worker that is behind schedule proceeds immediately, so delayed work is done later and

@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Grains.Networks;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks.Load;
+namespace Walrus.Scenario.Tests.Grains.Networks.Load;
 
 /// <summary>
 /// Measures the total processor time of one write and one read across a whole network, and their latency without other load.

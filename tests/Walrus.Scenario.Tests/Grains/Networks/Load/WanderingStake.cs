@@ -1,8 +1,8 @@
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
+using Walrus.Runtime.Accounts;
 using Walrus.Testing;
 
-namespace Walrus.Grains.Tests.Networks.Load;
+namespace Walrus.Scenario.Tests.Grains.Networks.Load;
 
 /// <summary>Moves stake to different nodes in every epoch, which also moves shards.</summary>
 internal sealed class WanderingStake(WalrusNetwork network, int nodes)

@@ -1,18 +1,20 @@
 using Microsoft.Extensions.Time.Testing;
-using Walrus.Cli.Tests.S3;
 using Walrus.Client.Reading;
 using Walrus.Client.S3;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Commands;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Time;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
-using Walrus.S3.Tests.Content;
+using Walrus.Scenario.Tests.Cli.S3;
+using Walrus.Scenario.Tests.S3.Content;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance.Moving;
+namespace Walrus.Scenario.Tests.S3.Maintenance.Moving;
 
 public sealed class ConversionTests(Networks networks)
 {

@@ -1,10 +1,11 @@
 using Walrus.Core.Parameters;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Moving;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance.Moving;
+namespace Walrus.Scenario.Tests.S3.Maintenance.Moving;
 
 public sealed class MergeTests(Networks networks, ITestOutputHelper output)
 {

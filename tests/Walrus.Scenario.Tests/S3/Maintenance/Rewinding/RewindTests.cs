@@ -2,10 +2,11 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
+using Walrus.Network.Support.S3;
 using Walrus.S3.Catalog;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance.Rewinding;
+namespace Walrus.Scenario.Tests.S3.Maintenance.Rewinding;
 
 public sealed class RewindTests(Networks networks)
 {

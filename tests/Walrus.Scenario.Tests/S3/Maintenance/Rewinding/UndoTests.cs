@@ -1,12 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.S3;
-using Walrus.Grains.Time;
+using Walrus.Network.Support.S3;
+using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.Testing;
 
-namespace Walrus.S3.Tests.Maintenance.Rewinding;
+namespace Walrus.Scenario.Tests.S3.Maintenance.Rewinding;
 
 /// <summary>Tests what a bucket with undo keeps, and from whom.</summary>
 public sealed class UndoTests(Networks networks)
@@ -152,7 +153,7 @@ public sealed class UndoTests(Networks networks)
     {
         DeclaredBucket[] declared = DeclaredBucket.TryParseList("plain,site+public,own+undo=2h,without+undo=off")!;
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(
-            new() { Nodes = 4, Shards = 10, S3 = new() { Undo = Week, Buckets = declared } });
+            new() { Nodes = 4, Shards = 10, S3Settings = new() { Undo = Week, Buckets = declared } });
         TestBucket root = await TestBucket.CreateAsync(network, "private"), application = await root.WithKeyAsync(new());
         await TestBucket.CreateAsync(network, "public", isPublic: true);
         await root.CreateClient().CreateBucketAsync("scratch", isPublic: false, default, undo: TimeSpan.Zero);
@@ -270,7 +271,7 @@ public sealed class UndoTests(Networks networks)
             LikeProduction = true,
             Epoch = TimeSpan.FromDays(30),
             NodeCapacity = nodeCapacity,
-            S3 = new() { HasStrictUndo = isStrict },
+            S3Settings = new() { HasStrictUndo = isStrict },
             S3Connection = database == Database.Postgres ? await networks.Postgres.CreateDatabaseAsync(networks.NewName()) : null,
         });
 }

@@ -1,4 +1,4 @@
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>The failure scenarios that the simulation applies to a server.</summary>
 public enum Accident

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>
 /// Checks the simulation's three invariants. First, every acknowledged object is readable. Second, once the status is stable, it never

@@ -1,8 +1,10 @@
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
+using Walrus.Storage.Slivers.Embedded;
+using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>
 /// Determines what the disks really hold. It reads the slivers' segment files directly, without the server or its indexes, so it triggers

@@ -1,7 +1,7 @@
 using Walrus.Client.Json;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 // The accidents that end with a power failure, which takes the data folder and as many disks as the status allowed.
 internal sealed partial class DiskSimulation

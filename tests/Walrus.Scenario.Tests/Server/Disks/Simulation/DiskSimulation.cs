@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Json;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>
 /// Applies a series of failures to a real server under load, and follows the manual's recovery procedure after each one. The

@@ -1,7 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>
 /// Describes a <see cref="SimulatedSite"/>: how many nodes, disks and shards it has, and how many disk failures it tolerates when healthy.

@@ -1,8 +1,9 @@
 using Microsoft.Win32.SafeHandles;
 using Walrus.Hosting.Hardware;
 using Walrus.Storage.Devices;
+using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>
 /// Adds two faults to simulated disks: a disk that needs time to spin up, and a power failure, in which every disk loses what was written

@@ -1,12 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Grains.Ledger;
-using Walrus.Grains.Time;
 using Walrus.Hosting.Parts;
-using Walrus.Server.Tests.Recovery;
+using Walrus.Network.Support.Server;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Replica;
+using Walrus.Scenario.Tests.Server.Recovery;
 
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>
 /// Simulates a machine and its disks, and provides the commands that an operator would use. The machine runs nodes, a gateway and S3. The

@@ -1,4 +1,4 @@
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>Makes the random choices of a simulation, and records its steps for the failure message.</summary>
 internal sealed class Story(int seed)

@@ -1,4 +1,4 @@
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>The clocks of a machine whose time of day can leap. Its steady clock and its timers are the real ones.</summary>
 internal sealed class WallClock : TimeProvider

@@ -4,10 +4,10 @@ using System.Text;
 using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
-using Walrus.S3.Tests;
+using Walrus.Network.Support.S3;
 using Walrus.Support.Stores;
 
-namespace Walrus.Server.Tests.Disks.Simulation;
+namespace Walrus.Scenario.Tests.Server.Disks.Simulation;
 
 /// <summary>
 /// Simulates the users of a <see cref="SimulatedSite"/>. It stores, reads and deletes objects over HTTP and S3, and records the

@@ -1,9 +1,0 @@
-using System.Collections.Immutable;
-
-namespace Walrus.OpenApi;
-
-/// <summary>A group of related operations.</summary>
-/// <param name="Name">A one-word name for the group.</param>
-/// <param name="Description">The purpose of the operations.</param>
-/// <param name="Operations">The operations in the group.</param>
-public sealed record ApiSection(string Name, string Description, params ImmutableArray<Operation> Operations);
