@@ -21,7 +21,7 @@ public sealed class KillPointTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     /// <summary>The operations before which the process is killed. In each case, the previous operation has completed.</summary>
-    internal static TheoryData<string, string, DeviceOperationKind, int> Points => new()
+    public static IEnumerable<ITheoryDataRow> Points => new TheoryData<string, string, DeviceOperationKind, int>
     {
         { "lock not taken", "store", DeviceOperationKind.Lock, 1 },
         { "store has no identity yet", "store", DeviceOperationKind.Write, 1 },

@@ -105,7 +105,7 @@ internal sealed record DataFolder(string Root)
     /// <summary>The indexes of the stores on the disks. <c>ProcessDisks</c> opens them, and removes those that no disk needs.</summary>
     public string Indexes => Of("indexes");
 
-    /// <summary>The state of grains and reminders, which Orleans writes. <c>GrainStateFile</c> moves a damaged one aside.</summary>
+    /// <summary>The state of grains, which Orleans writes. <c>GrainStateFile</c> moves a damaged one aside.</summary>
     public string GrainState => Of(GrainStateName);
 
     /// <summary>The node that this folder hosts in a cluster with a secret. <c>ClusterEntry</c> writes it.</summary>

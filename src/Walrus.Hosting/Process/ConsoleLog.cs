@@ -36,8 +36,6 @@ internal sealed class ConsoleLog
         "Orleans.Runtime.GrainDirectory.ClientDirectory",
         // Orleans retries the placement of such calls.
         "Polly",
-        // No grain uses reminders.
-        "Orleans.Runtime.ReminderService",
     ];
 
     private volatile bool _isServing;

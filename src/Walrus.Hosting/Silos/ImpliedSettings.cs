@@ -9,7 +9,7 @@ internal static class ImpliedSettings
     public const string AddressKey = "Orleans:Endpoints:AdvertisedIPAddress";
 
     private const string SiloPort = "11111";
-    private static readonly string[] Providers = ["Orleans:Clustering", "Orleans:GrainStorage:Default", "Orleans:Reminders"];
+    private static readonly string[] Providers = ["Orleans:Clustering", "Orleans:GrainStorage:Default"];
 
     public static void AddTo(IConfigurationManager configuration, ServerOptions options)
     {

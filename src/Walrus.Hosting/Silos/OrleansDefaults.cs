@@ -8,9 +8,9 @@ using Walrus.Storage.Postgres;
 namespace Walrus.Hosting.Silos;
 
 /// <summary>
-/// Sets the default storage for Orleans grain state and reminders: a SQLite file in the data folder, or memory. Other providers are
-/// selected only through configuration, with the keys that Aspire emits, such as <c>Orleans:GrainStorage:Default:ProviderType</c> and
-/// <c>Orleans:Reminders:ProviderType</c>. The tables of a configured PostgreSQL database or SQLite file are created automatically.
+/// Sets the default storage for Orleans grain state: a SQLite file in the data folder, or memory. Other providers are selected only
+/// through configuration, with the keys that Aspire emits, such as <c>Orleans:GrainStorage:Default:ProviderType</c>. The
+/// tables of a configured PostgreSQL database or SQLite file are created automatically.
 /// </summary>
 internal static class OrleansDefaults
 {
@@ -19,7 +19,6 @@ internal static class OrleansDefaults
 
     private const string Clustering = "Orleans:Clustering";
     private const string GrainStorage = "Orleans:GrainStorage:Default";
-    private const string Reminders = "Orleans:Reminders";
     private const string Npgsql = "Npgsql";
 
     /// <summary>Whether the configuration specifies an Orleans clustering provider.</summary>
@@ -50,22 +49,20 @@ internal static class OrleansDefaults
         ArgumentNullException.ThrowIfNull(warn);
         SqliteGrainStorageProvider.AcceptShortName(configuration);
         PreparePostgres(configuration);
-        SqliteDatabases.Prepare(configuration, new[] { Clustering, GrainStorage, Reminders }.Select(configuration.GetSection), section =>
+        SqliteDatabases.Prepare(configuration, new[] { Clustering, GrainStorage }.Select(configuration.GetSection), section =>
             ConnectionOf(section, configuration));
-        string[] missing = [.. new[] { GrainStorage, Reminders }.Where(section => !configuration.GetSection(section).Exists())];
-        if (missing.Length == 0)
+        if (configuration.GetSection(GrainStorage).Exists())
             return;
         string? file = dataFolder is null ? null : new DataFolder(dataFolder).GrainState;
         if (file is not null && !new GrainStateFile(file).TryPrepare(warn))
             file = null;
         configuration.AddInMemoryCollection(
-            from section in missing
-            from setting in file is null ? InMemory() : InSqlite(section, file)
-            select KeyValuePair.Create(ConfigurationPath.Combine(section, setting.Key), setting.Value));
+            from setting in file is null ? InMemory() : InSqlite(file)
+            select KeyValuePair.Create(ConfigurationPath.Combine(GrainStorage, setting.Key), setting.Value));
     }
 
     /// <summary>Lists the connection strings of the providers that use PostgreSQL.</summary>
-    internal static IEnumerable<string> ListPostgresDatabases(IConfiguration configuration) => new[] { Clustering, GrainStorage, Reminders }
+    internal static IEnumerable<string> ListPostgresDatabases(IConfiguration configuration) => new[] { Clustering, GrainStorage }
         .Select(configuration.GetSection)
         .Where(static section => section["ProviderType"] == "AdoNet" && section["Invariant"] == Npgsql)
         .Select(section => ConnectionOf(section, configuration))
@@ -99,10 +96,9 @@ internal static class OrleansDefaults
 
     private static Dictionary<string, string?> InMemory() => new() { ["ProviderType"] = "Memory" };
 
-    // Reminders do not need the single-writer provider, because no grain uses them.
-    private static Dictionary<string, string?> InSqlite(string section, string file) => new()
+    private static Dictionary<string, string?> InSqlite(string file) => new()
     {
-        ["ProviderType"] = section == GrainStorage ? SqliteGrainStorageProvider.ProviderType : "AdoNet",
+        ["ProviderType"] = SqliteGrainStorageProvider.ProviderType,
         ["Invariant"] = SqliteGrainStorageProvider.Invariant,
         ["ConnectionString"] = new SqliteConnectionStringBuilder { DataSource = file }.ConnectionString,
     };

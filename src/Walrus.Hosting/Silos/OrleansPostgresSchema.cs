@@ -5,7 +5,7 @@ using Walrus.Storage.Postgres;
 namespace Walrus.Hosting.Silos;
 
 /// <summary>
-/// The tables and queries that the ADO.NET providers of Orleans need to keep membership, grain state and reminders in a PostgreSQL
+/// The tables and queries that the ADO.NET providers of Orleans need to keep membership and grain state in a PostgreSQL
 /// database, in a schema of their own.
 /// </summary>
 internal static class OrleansPostgresSchema

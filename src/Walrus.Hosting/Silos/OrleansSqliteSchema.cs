@@ -5,7 +5,7 @@ using Microsoft.Data.Sqlite;
 namespace Walrus.Hosting.Silos;
 
 /// <summary>
-/// The tables and queries that the ADO.NET providers of Orleans need to keep grain state and reminders in a SQLite file.
+/// The tables and queries that the ADO.NET providers of Orleans need to keep grain state in a SQLite file.
 /// The providers contain no SQL. They read it from the table <c>OrleansQuery</c>, which this class fills.
 /// </summary>
 internal static class OrleansSqliteSchema

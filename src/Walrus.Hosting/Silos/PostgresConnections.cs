@@ -22,8 +22,6 @@ internal sealed class PostgresConnections(ServerOptions options) : IDisposable
         services.AddSingleton(_ => new PostgresConnections(options));
         services.AddOptions<AdoNetClusteringSiloOptions>().PostConfigure<PostgresConnections>(static (table, pools) =>
             (table.ConnectionString, table.DataSource) = pools.Share(table.Invariant, table.ConnectionString, table.DataSource));
-        services.AddOptions<AdoNetReminderTableOptions>().PostConfigure<PostgresConnections>(static (table, pools) =>
-            (table.ConnectionString, table.DataSource) = pools.Share(table.Invariant, table.ConnectionString, table.DataSource));
         services.AddOptions<AdoNetGrainStorageOptions>("Default").PostConfigure<PostgresConnections>(static (table, pools) =>
             (table.ConnectionString, table.DataSource) = pools.Share(table.Invariant, table.ConnectionString, table.DataSource));
         services.AddJob<ConnectionBudget>();

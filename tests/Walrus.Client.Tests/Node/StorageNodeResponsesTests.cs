@@ -69,7 +69,7 @@ public sealed class StorageNodeResponsesTests : ApiFixture
         Assert.Equal($"confirm {Blob} {Object}", Node.Asked);
     }
 
-    internal static TheoryData<BlobStatus, string> Statuses => new()
+    public static IEnumerable<ITheoryDataRow> Statuses => new TheoryData<BlobStatus, string>
     {
         { new BlobStatus.Nonexistent(), "\"nonexistent\"" },
         {

@@ -50,13 +50,13 @@ public sealed class OrleansTablesTests(PostgresServer postgres)
     {
         using TemporaryFolder data = new();
         string database = await postgres.CreateDatabaseAsync($"single{Guid.NewGuid():N}");
-        Dictionary<string, string> settings = new() { ["ConnectionStrings__walrusdb"] = database };
-        foreach (string section in (string[])["Orleans__GrainStorage__Default", "Orleans__Reminders"])
+        Dictionary<string, string> settings = new()
         {
-            settings[$"{section}__ProviderType"] = "AdoNet";
-            settings[$"{section}__Invariant"] = "Npgsql";
-            settings[$"{section}__ConnectionName"] = "walrusdb";
-        }
+            ["ConnectionStrings__walrusdb"] = database,
+            ["Orleans__GrainStorage__Default__ProviderType"] = "AdoNet",
+            ["Orleans__GrainStorage__Default__Invariant"] = "Npgsql",
+            ["Orleans__GrainStorage__Default__ConnectionName"] = "walrusdb",
+        };
 
         string[] options = ["--nodes", "4", "--shards", "10", "--roles", "node,gateway", "--journal", "postgres"];
         await using HostedServer server =

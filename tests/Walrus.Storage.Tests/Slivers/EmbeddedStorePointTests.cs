@@ -19,7 +19,7 @@ public sealed class EmbeddedStorePointTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     /// <summary>The last operation on the segments: its kind, its occurrence, and the number of bytes that it completed.</summary>
-    internal static TheoryData<string, DeviceOperationKind, int, int> Points => new()
+    public static IEnumerable<ITheoryDataRow> Points => new TheoryData<string, DeviceOperationKind, int, int>
     {
         { "received, segment not created", DeviceOperationKind.Create, 2, 0 },
         { "segment created, header not written", DeviceOperationKind.Write, 3, 0 },

@@ -13,7 +13,7 @@ public sealed class TokenKeyTests
 {
     private const string Claims = """{"jti":"1","exp":4000000000}""";
 
-    internal static TheoryData<TokenAlgorithm> Algorithms => [.. Enum.GetValues<TokenAlgorithm>()];
+    public static IEnumerable<TheoryDataRow> Algorithms => Enum.GetValues<TokenAlgorithm>().Select(static value => new TheoryDataRow(value));
 
     [Theory, Scenario]
     [MemberData(nameof(Algorithms))]

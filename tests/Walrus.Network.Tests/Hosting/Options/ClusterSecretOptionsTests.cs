@@ -14,14 +14,13 @@ public sealed class ClusterSecretOptionsTests
     [Fact]
     public void A_secret_and_a_database_imply_cluster_defaults_without_overriding_explicit_settings()
     {
-        using ConfigurationManager configuration = Configure(Secret, Database, "--Orleans:Reminders:ProviderType=Memory");
+        using ConfigurationManager configuration = Configure(Secret, Database, "--Orleans:GrainStorage:Default:ProviderType=Memory");
         ServerOptions options = ServerOptions.From(configuration);
         Assert.Equal((true, StorageKind.Postgres, false, 1), (options.IsCluster, options.Journal, options.Dev, options.HostedNodes));
 
         ImpliedSettings.AddTo(configuration, options with { ClusterAddress = IPAddress.Parse("192.0.2.7") });
         Assert.Equal("walrusdb", configuration["Orleans:Clustering:ConnectionName"]);
-        Assert.Equal("AdoNet", configuration["Orleans:GrainStorage:Default:ProviderType"]);
-        Assert.Equal("Memory", configuration["Orleans:Reminders:ProviderType"]);
+        Assert.Equal("Memory", configuration["Orleans:GrainStorage:Default:ProviderType"]);
         Assert.Equal(("192.0.2.7", "11111"), (configuration[ImpliedSettings.AddressKey], configuration["Orleans:Endpoints:SiloPort"]));
     }
 

@@ -16,7 +16,7 @@ public sealed class PostgresConnectionsTests
         HostApplicationBuilder host = Host.CreateEmptyApplicationBuilder(settings: null);
         host.Configuration["Walrus:Journal"] = "postgres";
         host.Configuration["ConnectionStrings:walrusdb"] = "Host=127.0.0.1;Port=1;Database=never_reached";
-        foreach (string name in new[] { "Clustering", "GrainStorage:Default", "Reminders" })
+        foreach (string name in new[] { "Clustering", "GrainStorage:Default" })
         {
             IConfigurationSection section = host.Configuration.GetSection($"Orleans:{name}");
             (section["ProviderType"], section["Invariant"], section["ConnectionName"]) = ("AdoNet", "Npgsql", "walrusdb");
@@ -30,7 +30,6 @@ public sealed class PostgresConnectionsTests
         object?[] sources =
         [
             services.GetRequiredService<IOptions<AdoNetClusteringSiloOptions>>().Value.DataSource,
-            services.GetRequiredService<IOptions<AdoNetReminderTableOptions>>().Value.DataSource,
             services.GetRequiredService<IOptionsMonitor<AdoNetGrainStorageOptions>>().Get("Default").DataSource,
         ];
         object journal = Assert.Single(services.GetRequiredService<PostgresConnections>().List()).Source;

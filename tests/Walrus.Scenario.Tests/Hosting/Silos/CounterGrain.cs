@@ -1,7 +1,6 @@
 namespace Walrus.Scenario.Tests.Hosting.Silos;
 
-public sealed class CounterGrain([PersistentState("counter")] IPersistentState<CounterState> state)
-    : Grain, ICounterGrain, IRemindable
+public sealed class CounterGrain([PersistentState("counter")] IPersistentState<CounterState> state) : Grain, ICounterGrain
 {
     public async Task<int> AddAsync(int amount)
     {
@@ -9,13 +8,6 @@ public sealed class CounterGrain([PersistentState("counter")] IPersistentState<C
         await state.WriteStateAsync();
         return state.State.Sum;
     }
-
-    public Task RemindAsync(string name) =>
-        this.RegisterOrUpdateReminder(name, TimeSpan.FromHours(1), TimeSpan.FromHours(2));
-
-    public async Task<bool> IsRemindedAsync(string name) => await this.GetReminder(name) is not null;
-
-    public Task ReceiveReminder(string reminderName, TickStatus status) => Task.CompletedTask;
 }
 
 [GenerateSerializer, Alias("walrus.tests.CounterState")]

@@ -10,7 +10,7 @@ namespace Walrus.Scenario.Tests.Hosting.Silos;
 public sealed class OrleansDefaultsTests
 {
     [Fact]
-    public async Task State_and_reminders_survive_a_restart_on_the_same_folder()
+    public async Task State_survives_a_restart_on_the_same_folder()
     {
         using TemporaryFolder folder = Sqlite.CreateFolder();
         await using (InProcessTestCluster first = await TestSilo.StartAsync(folder.Path))
@@ -18,14 +18,10 @@ public sealed class OrleansDefaultsTests
             ICounterGrain counter = first.Client.GetGrain<ICounterGrain>("a");
             Assert.Equal(3, await counter.AddAsync(3));
             Assert.Equal(5, await counter.AddAsync(2));
-            await counter.RemindAsync("tick");
-            await counter.RemindAsync("tick");
         }
 
         await using InProcessTestCluster second = await TestSilo.StartAsync(folder.Path);
         Assert.Equal(6, await second.Client.GetGrain<ICounterGrain>("a").AddAsync(1));
-        Assert.True(await second.Client.GetGrain<ICounterGrain>("a").IsRemindedAsync("tick"));
-        Assert.False(await second.Client.GetGrain<ICounterGrain>("a").IsRemindedAsync("tock"));
         Assert.Equal(1, await second.Client.GetGrain<ICounterGrain>("b").AddAsync(1));
     }
 
@@ -36,8 +32,6 @@ public sealed class OrleansDefaultsTests
         await using (InProcessTestCluster first = await TestSilo.StartAsync(dataFolder: null))
         {
             await first.Client.GetGrain<ICounterGrain>("a").AddAsync(3);
-            await first.Client.GetGrain<ICounterGrain>("a").RemindAsync("tick");
-            Assert.True(await first.Client.GetGrain<ICounterGrain>("a").IsRemindedAsync("tick"));
         }
 
         await using InProcessTestCluster second = await TestSilo.StartAsync(dataFolder: null);
@@ -50,9 +44,7 @@ public sealed class OrleansDefaultsTests
     {
         using TemporaryFolder folder = Sqlite.CreateFolder();
         await using InProcessTestCluster cluster = await TestSilo.StartAsync(
-            folder.Path,
-            ("Orleans:GrainStorage:Default:ProviderType", "Memory"),
-            ("Orleans:Reminders:ProviderType", "Memory"));
+            folder.Path, ("Orleans:GrainStorage:Default:ProviderType", "Memory"));
         Assert.Equal(1, await cluster.Client.GetGrain<ICounterGrain>("a").AddAsync(1));
         Assert.Empty(Directory.EnumerateFileSystemEntries(folder.Path));
     }
@@ -66,18 +58,6 @@ public sealed class OrleansDefaultsTests
             ("Orleans:GrainStorage:Default:ProviderType", "Sqlite"),
             ("Orleans:GrainStorage:Default:ConnectionString", $"Data Source={folder.Of(OrleansDefaults.FileName)}"));
         Assert.Equal(1, await cluster.Client.GetGrain<ICounterGrain>("a").AddAsync(1));
-    }
-
-    [Fact]
-    public void Defaults_are_applied_only_to_missing_sections()
-    {
-        using TemporaryFolder folder = Sqlite.CreateFolder();
-        using ConfigurationManager configuration = new();
-        configuration["Orleans:Reminders:ProviderType"] = "Redis";
-        OrleansDefaults.Apply(configuration, folder.Path);
-        Assert.Equal("Walrus.Sqlite", configuration["Orleans:GrainStorage:Default:ProviderType"]);
-        Assert.Equal("Redis", configuration["Orleans:Reminders:ProviderType"]);
-        Assert.Null(configuration["Orleans:Reminders:ConnectionString"]);
     }
 
     [Fact]

@@ -152,7 +152,7 @@ internal sealed class Site : IAsyncDisposable
             host.Settings["Orleans:ClusterId"] = plan.Name;
             host.Settings["Orleans:ServiceId"] = plan.Name;
             host.Settings["Orleans:Endpoints:SiloPort"] = $"{FreePorts.Take()}";
-            foreach (string section in new[] { "Clustering", "GrainStorage:Default", "Reminders" })
+            foreach (string section in new[] { "Clustering", "GrainStorage:Default" })
             {
                 host.Settings[$"Orleans:{section}:ProviderType"] = "AdoNet";
                 host.Settings[$"Orleans:{section}:ConnectionName"] = "walrusdb";

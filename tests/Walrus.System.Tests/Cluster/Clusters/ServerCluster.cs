@@ -284,7 +284,7 @@ internal sealed class ServerCluster : IAsyncDisposable
             return environment;
         }
 
-        foreach (string section in new[] { "Clustering", "GrainStorage__Default", "Reminders" })
+        foreach (string section in new[] { "Clustering", "GrainStorage__Default" })
         {
             environment[$"Orleans__{section}__ProviderType"] = plan.Membership == Membership.Redis ? "Redis" : "AdoNet";
             environment[$"Orleans__{section}__ConnectionName"] = plan.Membership == Membership.Redis ? "redis" : "walrusdb";

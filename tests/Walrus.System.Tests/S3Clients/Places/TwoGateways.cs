@@ -78,7 +78,7 @@ public sealed class TwoGateways : Place
             ["Orleans__ServiceId"] = "s3",
             ["Orleans__Endpoints__SiloPort"] = $"{FreePorts.Take()}",
         };
-        foreach (string section in new[] { "Clustering", "GrainStorage__Default", "Reminders" })
+        foreach (string section in new[] { "Clustering", "GrainStorage__Default" })
         {
             environment[$"Orleans__{section}__ProviderType"] = "AdoNet";
             environment[$"Orleans__{section}__ConnectionName"] = "walrusdb";

@@ -17,6 +17,7 @@ CREATE TABLE grain_state
     PRIMARY KEY (service_id, grain_type, key_n0, key_n1, key_text)
 );
 
+-- No grain uses reminders. Release 1.6 reads this table at its start, so a rollback needs it.
 CREATE TABLE reminder
 (
     service_id TEXT    NOT NULL,

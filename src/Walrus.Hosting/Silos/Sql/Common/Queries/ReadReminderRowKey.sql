@@ -1,3 +1,0 @@
-SELECT grain_id AS GrainId, name AS ReminderName, start_time AS StartTime, period_ms AS Period, version AS Version
-FROM reminder
-WHERE service_id = @ServiceId AND grain_id = @GrainId AND name = @ReminderName;
