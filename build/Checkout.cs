@@ -19,7 +19,7 @@ internal sealed class Checkout(string root)
     public string PathOf(params string[] names) => Path.Combine([root, .. names]);
 
     public void Dotnet(string verb, string project, params string[] options) =>
-        Run(new("dotnet", [verb, project, "--configuration", "Release", "--verbosity", "quiet", .. options]));
+        Run(new("dotnet", [verb, project, "--configuration", "Release", "--verbosity", "minimal", .. options]));
 
     public void Node(params string[] arguments) => Run(new("node", arguments));
 

@@ -2,7 +2,7 @@ using System.Xml.Linq;
 
 namespace Walrus.Pack;
 
-/// <summary>Builds the NuGet packages of a checkout. Directory.Build.targets decides which projects become packages.</summary>
+/// <summary>Builds the NuGet packages of a checkout. A project becomes a package if it sets <c>IsPackable</c>.</summary>
 internal sealed class Packages(Checkout checkout)
 {
     /// <summary>The platforms that the server runs on. RocksDB is not available for any others.</summary>
@@ -29,7 +29,7 @@ internal sealed class Packages(Checkout checkout)
     {
         string folder = Directory.CreateDirectory(checkout.PathOf("artifacts")).FullName;
         IEnumerable<XElement> projects =
-            from parent in Directory.GetDirectories(checkout.PathOf("src")).Append(checkout.PathOf("ServiceDefaults")).Order()
+            from parent in Directory.GetDirectories(checkout.PathOf("src")).Order()
             from project in Directory.GetFiles(parent, "*.csproj")
             select new XElement("Project", new XAttribute("Path", Path.GetRelativePath(folder, project)));
         string file = Path.Combine(folder, "packages.slnx");

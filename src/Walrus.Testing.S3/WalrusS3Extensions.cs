@@ -2,7 +2,6 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Walrus.S3;
 
 namespace Walrus.Testing;
 

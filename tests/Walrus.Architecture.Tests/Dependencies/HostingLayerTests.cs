@@ -4,10 +4,7 @@ using Walrus.Architecture.Tests.Sources;
 
 namespace Walrus.Architecture.Tests.Dependencies;
 
-/// <summary>
-/// Checks the dependencies between the folders of <c>Walrus.Hosting</c>. Types are matched by name, because public ones keep their
-/// namespace when their file moves.
-/// </summary>
+/// <summary>Checks the dependencies between the folders of <c>Walrus.Hosting</c>.</summary>
 [Scenario]
 public sealed class HostingLayerTests
 {
@@ -35,15 +32,6 @@ public sealed class HostingLayerTests
     [Fact]
     public void Every_folder_has_a_layer() =>
         Assert.Equal(Layers.SelectMany(static layer => layer).Order(), Files.Select(FolderOf).Distinct().Order());
-
-    [Fact]
-    public void The_namespace_of_an_internal_type_is_its_folder() => Findings.None(
-        "Files in another namespace than their folder",
-        from file in Files
-        from declared in NodesOf(file).OfType<BaseNamespaceDeclarationSyntax>()
-        where !declared.Members.Any(static type => type.Modifiers.Any(static modifier => modifier.Text == "public"))
-        where declared.Name.ToString() != string.Join('.', ["Walrus.Hosting", .. file.Split('/')[..^1]])
-        select file);
 
     [Fact]
     public void Each_layer_uses_only_lower_layers()

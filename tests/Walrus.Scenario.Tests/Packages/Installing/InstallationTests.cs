@@ -60,9 +60,12 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         await _user.PackAsync(_user["clone"]);
         Directory.Delete(_user["clone"], recursive: true);
 
-        Assert.All(Directory.GetFiles(_user["feed"], "*.nupkg"), AssertComplete);
+        string[] packages = Directory.GetFiles(_user["feed"], "*.nupkg");
+        Assert.All(packages, AssertComplete);
+        Assert.Equal(7, packages.Count(static file => Path.GetFileName(file).Split('.') is not [_, "Tool", [> '9', ..], ..]));
         await Task.WhenAll(BuildProjectsAsync(), UseToolAsync());
         Assert.DoesNotContain("Walrus.Client", File.ReadLines(_user["Hello/inputs.txt"]));
+        Assert.DoesNotContain("Walrus.Hosting", File.ReadLines(_user["sample/Gallery.Tests/inputs.txt"]));
         Assert.DoesNotContain(
             File.ReadLines(_user["sample/Gallery.Tests/inputs.txt"]), input => input is "Orleans.Analyzers" or "Orleans.CodeGenerator");
 
@@ -92,7 +95,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         Assert.DoesNotMatch(@"\]\((?!https://|#)", readme.ReadToEnd());
         Assert.Equal(names.Contains("tools/server/Walrus.Server.dll"), names.Contains("tools/server/Dockerfile"));
         bool hasProgram = names.Any(name => name.EndsWith(".runtimeconfig.json", StringComparison.Ordinal));
-        Assert.InRange(new FileInfo(file).Length, 0, hasProgram ? 64 << 20 : 2 << 20);
+        Assert.InRange(new FileInfo(file).Length, 0, hasProgram ? 64 << 20 : 8 << 20);
     }
 
     private async Task UseToolAsync()

@@ -10,7 +10,7 @@ public sealed class TestPackageTests(ITestOutputHelper output) : IDisposable
         using Microsoft.AspNetCore.Mvc.Testing;
         using Orleans.TestingHost;
         using Walrus;
-        using Walrus.Packages.Tests.Application;
+        using Walrus.Scenario.Tests.Packages.Testing;
         using Walrus.Testing;
         using Xunit;
 
