@@ -14,17 +14,13 @@ namespace Walrus.ServiceDefaults;
 /// <summary>The services that every Walrus.Cloud host shares: telemetry, health, discovery and resilience.</summary>
 public static class ServiceDefaultsExtensions
 {
-    /// <summary>
-    /// Adds telemetry, health checks and service discovery to a host. Each client opts in to resilience separately
-    /// (<see cref="AddServiceClientDefaults"/>), because requests to storage nodes have their own timeouts and hedging.
-    /// </summary>
+    /// <summary>Adds telemetry and health checks to a host.</summary>
     /// <param name="builder">The host builder. A process has one host.</param>
     public static TBuilder AddServiceDefaults<TBuilder>(this TBuilder builder) where TBuilder : IHostApplicationBuilder
     {
         ArgumentNullException.ThrowIfNull(builder);
         builder.AddTelemetry();
         builder.Services.AddWalrusHealthChecks();
-        builder.Services.AddServiceDiscovery();
         return builder;
     }
 
@@ -68,15 +64,6 @@ public static class ServiceDefaultsExtensions
     {
         ArgumentNullException.ThrowIfNull(configuration);
         return !string.IsNullOrWhiteSpace(configuration[Telemetry.CollectorKey]);
-    }
-
-    /// <summary>Adds service discovery and the standard retry, timeout and circuit breaker to one HTTP client.</summary>
-    /// <param name="client">A client that calls services of this system by name.</param>
-    public static IHttpClientBuilder AddServiceClientDefaults(this IHttpClientBuilder client)
-    {
-        ArgumentNullException.ThrowIfNull(client);
-        client.AddStandardResilienceHandler();
-        return client.AddServiceDiscovery();
     }
 
     /// <summary>

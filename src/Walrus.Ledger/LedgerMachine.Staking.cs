@@ -92,9 +92,4 @@ internal sealed partial class LedgerMachine
     /// </summary>
     /// <exception cref="LedgerException"><c>ENoStake</c> or <c>EPopFromEmptyHeap</c> if no committee can be selected.</exception>
     public Committee NextCommitteeNow() => NextCommittee ?? CommitteeSelection.Next(_state);
-
-    /// <summary>
-    /// Returns the votes to slash a node's commission, or null if there are none. The votes may be from an earlier epoch.
-    /// </summary>
-    public SlashingProposal? FindSlashing(ObjectId candidate) => _state.Slashings.Find(candidate);
 }

@@ -6,7 +6,7 @@ namespace Walrus.Core.Parameters;
 /// The encoding parameters that depend only on the number of shards. This type is immutable, so one instance can be shared for a whole
 /// network.
 /// </summary>
-internal sealed class RedStuffParameters
+public sealed class RedStuffParameters
 {
     /// <summary>The minimum number of shards. With fewer shards, the code would have no redundant symbols.</summary>
     public const int MinShards = 4;

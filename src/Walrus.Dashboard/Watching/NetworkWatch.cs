@@ -73,9 +73,6 @@ internal sealed partial class NetworkWatch(
     /// </summary>
     internal bool HasDisks { get; set; }
 
-    /// <summary>The number of open pages.</summary>
-    public int Viewers => _viewers.Count;
-
     /// <summary>Returns the latest view. If there were no viewers, it starts monitoring and waits for the first view.</summary>
     public Task<NetworkView> LookAsync()
     {

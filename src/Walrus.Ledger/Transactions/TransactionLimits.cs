@@ -9,9 +9,6 @@ internal static class TransactionLimits
     /// <summary>The maximum number of commands in a transaction.</summary>
     public const int MaxCommands = 64;
 
-    /// <summary>The maximum number of transactions per account that may be waiting to be ordered.</summary>
-    public const int MaxPendingPerAccount = 64;
-
     /// <summary>The maximum number of epochs after the current epoch for which a transaction may remain valid.</summary>
     public const uint MaxExpiryAhead = 1;
 }

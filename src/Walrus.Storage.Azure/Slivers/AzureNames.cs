@@ -27,17 +27,6 @@ internal sealed class AzureNames(string prefix, Guid storeId)
     public string End(Epoch end, BlobId blob) =>
         string.Create(CultureInfo.InvariantCulture, $"{_store}end/{end.Value:D10}/{Convert.ToHexStringLower(blob.Bytes.ToArray())}");
 
-    /// <summary>Parses the name of an entry's blob.</summary>
-    public bool TryParseEntry(string name, out EntryKey key)
-    {
-        key = default;
-        if (Parts(name) is not ["entry", { Length: 64 } blob, { Length: 8 } slot] || !TryParseBlob(blob, out BlobId id)
-            || !uint.TryParse(slot, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out uint number))
-            return false;
-        key = new EntryKey(id, number);
-        return true;
-    }
-
     /// <summary>Parses the name of an end epoch marker.</summary>
     public bool TryParseEnd(string name, out Epoch end, out BlobId blob)
     {

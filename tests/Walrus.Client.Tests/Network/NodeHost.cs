@@ -25,7 +25,6 @@ internal sealed class NodeHost : IAsyncDisposable
         builder.WebHost.UseTestServer();
         builder.Services.AddRoutingCore().AddSingleton(time);
         WebApplication app = builder.Build();
-        app.UseStorageNodeCrossOrigin();
         app.MapStorageNodeApi(node, options);
         await app.StartAsync(TestContext.Current.CancellationToken);
         return new NodeHost(app) { Http = app.GetTestClient() };

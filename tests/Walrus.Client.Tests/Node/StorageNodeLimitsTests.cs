@@ -78,21 +78,6 @@ public sealed class StorageNodeLimitsTests : ApiFixture
         Assert.Equal(seconds, response.Headers.TryGetValues("Retry-After", out IEnumerable<string>? values) ? Assert.Single(values) : null);
     }
 
-    [Fact]
-    public async Task Cross_origin_requests_are_allowed_from_any_origin()
-    {
-        using HttpResponseMessage get = await GetAsync("/v1/nothing");
-        Assert.Equal("*", Assert.Single(get.Headers.GetValues("Access-Control-Allow-Origin")));
-        Assert.Equal("origin, access-control-request-method, access-control-request-headers", string.Join(", ", get.Headers.Vary));
-        using HttpRequestMessage request = new(HttpMethod.Options, new Uri("/anything", UriKind.Relative));
-        request.Headers.Add("Access-Control-Request-Headers", "Authorization");
-        using HttpResponseMessage options = await Host.Http.SendAsync(request, Test);
-        Assert.Equal(HttpStatusCode.OK, options.StatusCode);
-        Assert.Equal("*", Assert.Single(options.Headers.GetValues("Access-Control-Allow-Methods")));
-        Assert.Equal("Authorization", Assert.Single(options.Headers.GetValues("Access-Control-Allow-Headers")));
-        Assert.False(options.Headers.Contains("Access-Control-Max-Age"));
-    }
-
     private static byte[] Body(int length) => Enumerable.Range(0, length).Select(i => (byte)(i * 31)).ToArray();
 
     private Task<HttpResponseMessage> PutSliverAsync(int length, bool chunked)
