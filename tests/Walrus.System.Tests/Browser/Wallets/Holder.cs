@@ -115,7 +115,10 @@ internal sealed class Holder : IAsyncDisposable
     {
         if (await Button("Menu").IsVisibleAsync())
             await PressAsync(Button("Menu"));
-        await PressAsync(Page.GetByRole(AriaRole.Navigation, new() { Name = "Pages", Exact = true }).GetByText(page));
+        string group = page switch { "Wallet" => "Ledger", "Blobs" => "Data", _ => page };
+        await PressAsync(Page.GetByRole(AriaRole.Navigation, new() { Name = "Pages", Exact = true }).GetByText(group));
+        if (group != page)
+            await PressAsync(Page.GetByRole(AriaRole.Navigation, new() { Name = group, Exact = true }).GetByText(page));
         await Expect(Page.GetByRole(AriaRole.Heading, new() { Name = page, Level = 1 })).ToBeFocusedAsync();
     }
 
