@@ -120,6 +120,7 @@ internal static class DashboardApp
         TimeProvider time = process.GetRequiredService<NetworkClock>().Underlying;
         watch.Status = survey is null ? null : new StatusFeed(survey, time);
         watch.Names = new AccountNames(process.GetRequiredService<ProcessIdentity>(), options.IsDevelopment);
+        watch.Keys = process.GetService<KeyLocation>();
         watch.HasS3 = options.S3.IsServed;
         watch.HasDisks = process.GetService<DiskReport>()?.ListDisks() is [_, ..];
         return watch;

@@ -241,7 +241,7 @@ internal static class ActorExtensions
         services.TryAddSingleton(new HistoryFolder());
         services.AddSingleton<ProofBook>().AddSingleton<IncidentLog>().AddSingleton<EpochIndex>().AddSingleton<EpochArchive>();
         services.AddSingleton<StakeBook>().AddSingleton<YieldBook>().AddSingleton<ProposalBook>();
-        services.AddSingleton<CommitteeProbe>();
+        services.AddSingleton<RequestEvidence>().AddSingleton<CommitteeProbe>();
         services.AddSingleton<NeededBlobs>().AddSingleton<NetworkSurvey>().AddSingleton<LayoutMonitor>();
     }
 

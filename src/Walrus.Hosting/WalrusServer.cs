@@ -257,6 +257,8 @@ internal static class WalrusServer
         builder.Services.AddSingleton(provider => new DeletionWatch(process.Parts.Journal, provider.GetService<ISqlEngine>()));
         builder.Services.AddJob<DeletionWatch>();
         builder.Services.AddSingleton(process.History);
+        if (options.ClusterSecret is not null || options.KeysFolder is not null)
+            builder.Services.AddSingleton(new KeyLocation(options.ClusterSecret is null ? Path.GetFullPath(options.KeysFolder!) : null));
         ReplacementMonitor.AddIfNoted(builder.Services, options, process.Parts);
         OrleansDefaults.Apply(builder.Configuration, options.DataFolder, static warning => Console.Error.WriteLine(warning));
         ListenerTls? tls = AddTls(builder.Services, options);

@@ -83,8 +83,11 @@ internal static class HistoryCommand
             table.Add(
                 FormatTime(incident.StartMs), incident.EndMs is { } end ? FormatTime(end) : "ongoing", epochs,
                 $"{incident.Title}{repeats}{place}");
+            foreach (IncidentStageBody stage in incident.Stages ?? [])
+                table.Add("", "", "", $"  {FormatTime(stage.AtMs)}: {stage.Details}");
+
             // The reason of a problem that is over would give outdated advice.
-            string? cause = incident.Details ?? (incident.IsOngoing() ? incident.Reason : null);
+            string? cause = incident.HasStagedCauses() ? null : incident.Details ?? (incident.IsOngoing() ? incident.Reason : null);
             string?[] details = [cause, .. incident.Consequences?.Select(static it => $"{it}.") ?? []];
             foreach (string line in details.OfType<string>())
                 table.Add("", "", "", $"  {line}");

@@ -12,7 +12,8 @@ namespace Walrus.Cli.Information;
 internal static class StatusCommand
 {
     private const int Degraded = 3, Unhealthy = 4;
-    private const string Description = "Shows the state of the whole network. Exits with 3 if it is degraded, 4 if it cannot store.";
+    private const string Description =
+        "Shows the state of the whole network. Exits with 3 if it is degraded, 4 if it cannot store or read.";
 
     public static Command Create(CommandConsole console)
     {
@@ -51,6 +52,7 @@ internal static class StatusCommand
         (ulong used, ulong total) = (status.Capacity.UsedBytes, status.Capacity.TotalBytes);
         new FieldReport()
             .Add("status", status.Status)
+            .Add("requests", status.Verdict?.Describe())
             .Add("redundancy", status.Tolerance.Describe())
             .Add("disks", status.DescribeDiskTolerance())
             .Add("standby", status.DescribeStandby())
@@ -182,7 +184,8 @@ internal static class StatusCommand
         let proof = node.FailedProof
         where proof is not null && !status.ReportsFailedProof(node.Name)
         let label = proof.IsRepaired ? "Note" : "Warning"
-        select $"{label}: {node.Name.AsName()} {proof.Describe()} {proof.Advise(node.Name, isOwn: false)}";
+        select $"{label}: {node.Name.AsName()} {proof.Describe()} {proof.DescribeCause()} "
+            + proof.Advise(node.Name, isOwn: false, isRunning: node.State != NodeStatusBody.Down);
 
     private static string RoundWal(ulong frost) => HumanText.Wal(frost > 100_000_000_000 ? frost - frost % 1_000_000_000 : frost);
 }

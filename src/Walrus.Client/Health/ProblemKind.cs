@@ -63,8 +63,8 @@ internal sealed class ProblemKind(string name, Risk risk)
     /// <summary>The outage of a node or a disk under which the timeline lists this problem as a consequence.</summary>
     public Outage FollowsFrom { get; init; }
 
-    /// <summary>The lesser problem that ends when this one begins. Declare that one first, in the same file.</summary>
-    public ProblemKind? Replaces { get; init; }
+    /// <summary>The lesser problems that end when this one begins. Declare those first, in the same file.</summary>
+    public ProblemKind[] Replaces { get; init; } = [];
 
     /// <summary>Whether it is the state of a disk. The status and the timeline then describe each affected disk instead.</summary>
     public bool IsDiskState { get; init; }

@@ -79,6 +79,6 @@ internal static partial class Problems
         Remedy = "Run `walrus evm deploy`. Payers must take their refunds, and owners must move their endowments before their blobs "
             + "expire.",
         Reporter = "gateway",
-        Replaces = LightClientExpiring,
+        Replaces = [LightClientExpiring],
     };
 }

@@ -46,7 +46,7 @@ internal static partial class Problems
     public static readonly ProblemKind NodesImpaired = new("nodes_impaired", Risk.WeakensProtection)
     {
         Title = new("{node} is unable to vote or store", "{node} was unable to vote or store"),
-        Cause = "Another node responds, but [cannot vote or store](../run/operators.md#watch-the-network), so it counts as failed.",
+        Cause = "A node responds, but [cannot vote or store](../run/operators.md#watch-the-network), so it counts as failed.",
         Remedy = "Tell the node's operator. `walrus status` shows what is wrong with it.",
         Reporter = "gateway, S3, dashboard; all if the committee orders",
         Grace = TwoProbes,
@@ -55,12 +55,37 @@ internal static partial class Problems
         IsJudgedByOverview = true,
     };
 
+    public static readonly ProblemKind NodeCorrupt = new("node_corrupt", Risk.WeakensProtection)
+    {
+        Title = new("{node} is returning corrupt data", "{node} was returning corrupt data"),
+        Cause = "A node has answered a read with data that fails verification, and does so again when it is checked.",
+        Remedy = "Check the node's memory and any proxy in front of it, or tell its operator.",
+        Reporter = "gateway, S3, dashboard",
+        Grace = TwoProbes,
+        Basis = Basis.Committee,
+        Hinders = NodeDuties.Reads,
+        Label = "returns corrupt data",
+        IsJudgedByOverview = true,
+    };
+
     public static readonly ProblemKind NoQuorum = new("no_quorum", Risk.WeakensProtection)
     {
-        Title = new("The server has too few nodes to store", "The server had too few nodes to store"),
-        Cause = "The process reaches too few nodes to store. A node that is cut off reports this.",
-        Remedy = "Start the nodes that the log names, or repair the network to them. Until then, uploads fail and stored data has fewer "
-            + "spare nodes.",
+        Title = new("Writes are failing, because too few nodes can store", "Writes failed, because too few nodes could store"),
+        Cause = "Too few nodes respond, vote and accept uploads. A node that is cut off reports this too. "
+            + "It is reported at once if a request has failed.",
+        Remedy = "Start or repair the nodes that `walrus status` names, or repair the network to them.",
+        Grace = TwoProbes,
+        Basis = Basis.Committee,
+        IsJudgedByOverview = true,
+    };
+
+    public static readonly ProblemKind ReadsFailing = new("reads_failing", Risk.WeakensProtection)
+    {
+        Title = new("Reads are failing, because too few nodes return data", "Reads failed, because too few nodes returned data"),
+        Cause = "So many nodes are down, have lost their disks or return corrupt data that no blob can be read. "
+            + "It is reported at once if a request has failed.",
+        Remedy = "Start or repair the nodes that `walrus status` names. Data is lost if they never return.",
+        Reporter = "gateway, S3, dashboard",
         Grace = TwoProbes,
         Basis = Basis.Committee,
         IsJudgedByOverview = true,
@@ -68,7 +93,8 @@ internal static partial class Problems
 
     public static readonly ProblemKind CutOff = new("cut_off", Risk.WeakensProtection)
     {
-        Title = new("The server has too few nodes to read", "The server had too few nodes to read"),
+        Title = new(
+            "Reads and writes are failing, because too few nodes respond", "Reads and writes failed, because too few nodes responded"),
         Cause = "The process reaches too few nodes to read.",
         Remedy = "Start the nodes that the log names, or repair the network to them. Reads and uploads fail until then, and data is lost "
             + "if they never return.",
@@ -77,7 +103,7 @@ internal static partial class Problems
         Grace = TwoProbes,
         Basis = Basis.Committee,
         IsJudgedByOverview = true,
-        Replaces = NoQuorum,
+        Replaces = [NoQuorum, ReadsFailing],
     };
 
     public static readonly ProblemKind ChallengeMissed = new("challenge_missed", Risk.None)

@@ -120,8 +120,8 @@ internal static partial class Problems
     {
         Title = new("{node} has failed its storage proof", "{node} failed its storage proof"),
         Cause = "The node has not proven all its shards in the last challenge that was held.",
-        Remedy = "Start or repair the node, and check its URL. "
-            + "This ends when it passes a challenge or `walrus node rehearse NODE`, is rebuilt, or leaves the committee.",
+        Remedy = "Run `walrus status`, which says why it failed and what to do. "
+            + "This ends at the latest when it passes a challenge, or leaves the committee.",
         Manual = "run/server.md#storage-challenges",
         Reporter = "node",
         Basis = Basis.Ledger,

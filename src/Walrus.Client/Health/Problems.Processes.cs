@@ -107,7 +107,7 @@ internal static partial class Problems
         Remedy = "Renew the certificate.",
         Manual = "run/security.md#renew-the-certificate",
         Reporter = "gateway, S3, dashboard",
-        Replaces = CertificateExpiring,
+        Replaces = [CertificateExpiring],
     };
 
     public static readonly ProblemKind CertificateReloadFailed = new("certificate_reload_failed", Risk.None)

@@ -32,15 +32,15 @@ internal sealed record EpochReportBody(
         : null;
 
     /// <summary>Says in one sentence who passed, who failed, who joined or left, and what was paid.</summary>
-    public string Describe()
+    public string Describe(bool namesPay = true)
     {
         string?[] clauses =
         [
             .. Summarize()?.ListClauses()
-                ?? [Challenge == None ? "there was no storage challenge" : "too few nodes answered for the storage challenge to count"],
+                ?? [Challenge == None ? "there was no storage challenge" : "too few nodes took part for the storage challenge to count"],
             Joined is [] ? null : $"{HumanText.Names(Joined)} joined the committee",
             Left is [] ? null : $"{HumanText.Names(Left)} left the committee",
-            Rewards.Value == 0 ? "nothing was paid" : $"the nodes were paid {HumanText.RoundWal(Rewards.Value)}",
+            !namesPay ? null : Rewards.Value == 0 ? "nothing was paid" : $"the nodes were paid {HumanText.RoundWal(Rewards.Value)}",
         ];
         return $"In epoch {Epoch}, {HumanText.Series([.. clauses.OfType<string>()])}.";
     }
@@ -58,15 +58,18 @@ internal sealed record NodeResultBody(
     int Unproven,
     [Description("The unproven shards whose answers the other nodes disputed.")] int Refuted,
     Amount Reward,
-    [Description("The FROST that it lost for its unproven shards.")] Amount Penalty)
+    [Description("The FROST that it lost for its unproven shards.")] Amount Penalty,
+    [OmitNull, Description("Whether it answered at all. Absent without a challenge, or if no longer known.")] bool? HasAnswered = null)
 {
     public const string Passed = "passed", Partial = "partial", Failed = "failed", Unchallenged = "unchallenged";
+
+    public ProofCause GetCause() => new(Proven + Unproven, Unproven, Refuted, HasAnswered);
 
     public string Describe() => Result switch
     {
         Passed => "passed",
-        Partial => $"partly proven, {Proven} of {Proven + Unproven} shards",
-        Failed => Refuted > 0 ? "failed, answers refuted" : Proven == 0 ? "failed, no answer" : "failed, most shards unproven",
+        Partial => $"partly proven, {Proven} of {Proven + Unproven} shards, {GetCause().Describe()}",
+        Failed => $"failed, {GetCause().Describe()}",
         _ => "no challenge",
     };
 }
@@ -87,7 +90,10 @@ internal sealed record IncidentBody(
     [OmitNull, Description("The processes that reported it. Absent if the cluster has only one.")] string[]? Processes = null,
     [OmitNull, Description("What happened, in a few words.")] string? Title = null,
     [OmitNull, Description("The titles of the incidents that followed from it, which are not listed separately.")]
-    string[]? Consequences = null)
+    string[]? Consequences = null,
+    [OmitNull, Description("Its causes, pauses and outcome, oldest first. The first and the last eleven are kept.")]
+    IncidentStageBody[]? Stages = null,
+    [OmitNull, Description("The time between its repeats, during which nothing was wrong.")] ulong? PausedMs = null)
 {
     public ProblemKind GetKind() => Problems.Get(Problem);
 
@@ -99,11 +105,45 @@ internal sealed record IncidentBody(
 
     public bool IsOngoing() => EndMs is null;
 
+    /// <summary>Returns whether the stages say all that the details do.</summary>
+    public bool HasStagedCauses() => Stages?.Any(static stage => stage.IsOfLedger()) ?? false;
+
     public bool Concerns(string node) => Nodes?.Contains(node) ?? Subject == node;
 
     public bool Touches(uint epoch) => FirstEpoch <= epoch && (epoch <= LastEpoch || IsOngoing());
 
     public string DescribeEpochs() => FirstEpoch == LastEpoch ? $"epoch {FirstEpoch}" : $"epochs {FirstEpoch} to {LastEpoch}";
+}
+
+/// <summary>A step in the course of an incident.</summary>
+internal sealed record IncidentStageBody(
+    [Keywords("""{"enum":["failed","expelled","ended","repeated"]}""")] string Kind,
+    [Description("By the network's clock, in Unix milliseconds.")] ulong AtMs,
+    uint Epoch,
+    string Details)
+{
+    public const string Failed = "failed", Expelled = "expelled", Ended = "ended", Repeated = "repeated";
+
+    private const int MaxStages = 12;
+
+    public static IncidentStageBody OfFailure(ulong atMs, uint epoch, ProofCause cause) =>
+        new(Failed, atMs, epoch, $"It failed the storage challenge of epoch {epoch}. {cause.Explain()}");
+
+    /// <summary>Adds later stages to earlier ones. A stage that both have keeps its first date, and gets the later words.</summary>
+    public static IncidentStageBody[]? Combine(IncidentStageBody[]? earlier, IEnumerable<IncidentStageBody>? later)
+    {
+        IncidentStageBody[] all =
+        [
+            .. (earlier ?? []).Concat(later ?? [])
+                .GroupBy(static stage => (stage.Kind, stage.IsOfLedger() ? stage.Epoch : stage.AtMs))
+                .Select(static same => same.Last() with { AtMs = same.Min(static stage => stage.AtMs) })
+                .OrderBy(static stage => (stage.AtMs, stage.Epoch)),
+        ];
+        return all is [] ? null : all.Length <= MaxStages ? all : [all[0], .. all[^(MaxStages - 1)..]];
+    }
+
+    /// <summary>Returns whether every process sees this stage alike.</summary>
+    public bool IsOfLedger() => Kind is Failed or Expelled;
 }
 
 /// <summary>The file in which a process keeps its incidents.</summary>

@@ -10,6 +10,7 @@ internal static class IncidentWords
     public static string Describe(IncidentBody incident) => incident switch
     {
         { Nodes: not null } => DescribeDisk(incident),
+        { Stages: { } stages } when stages.Any(static stage => stage.Kind == IncidentStageBody.Expelled) => DescribeExpulsion(incident),
         { EndMs: null } => incident.GetKind().Title.InPresent(incident.Subject),
         _ => incident.GetKind().Title.InPast(incident.Subject),
     };
@@ -20,8 +21,12 @@ internal static class IncidentWords
         (string start, string? end) = (formatTime(incident.StartMs), incident.EndMs is { } endMs ? formatTime(endMs) : null);
         return incident.Nodes is not null ? $"{DescribeDisk(incident, $" at {start}", $" at {end}")}."
             : end is null ? $"{Describe(incident)} since {start}."
+            : incident.Count > 1 ? $"{Describe(incident)} {incident.Count} times between {start} and {end}."
             : $"{Describe(incident)} from {start} to {end}.";
     }
+
+    private static string DescribeExpulsion(IncidentBody incident) =>
+        $"{incident.Subject?.AsName()} {(incident.IsOngoing() ? "has " : "")}failed its storage proofs, and lost its shards";
 
     private static string DescribeDisk(IncidentBody incident, string start = "", string end = "")
     {

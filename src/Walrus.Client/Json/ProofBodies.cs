@@ -9,7 +9,8 @@ internal sealed record FailedProofBody(
     [Description("Its shards in that epoch.")] int Shards,
     int Unproven,
     [Description("The unproven shards whose answers the other nodes disputed.")] int Refuted,
-    [Description("Whether it has since been rebuilt, or has passed a rehearsal. It is then no longer a problem.")] bool IsRepaired = false)
+    [Description("Whether it has since been rebuilt, or has passed a rehearsal. It is then no longer a problem.")] bool IsRepaired = false,
+    [OmitNull, Description("Whether it answered at all. Absent if that is no longer known.")] bool? HasAnswered = null)
 {
     /// <summary>Returns the command that checks a node's data. A name that a shell would interpret is left out.</summary>
     public static string FormatRehearsal(string node)
@@ -21,21 +22,26 @@ internal sealed record FailedProofBody(
     /// <summary>Returns what to print after the node's name.</summary>
     public string Describe() => $"has not proven {Unproven} of its shards in the storage challenge of epoch {Epoch}.";
 
-    public string DescribeCause() => Refuted > 0
-        ? $"The other nodes refuted its answers for {DescribeShare(Refuted)}."
-        : $"It gave no answer for {DescribeShare(Unproven)}.";
+    public ProofCause GetCause() => new(Shards, Unproven, Refuted, HasAnswered);
+
+    public string DescribeCause() => GetCause().Explain();
 
     /// <param name="isOwn">Whether the node runs in the reader's cluster.</param>
-    public string Advise(string node, bool isOwn) => this switch
+    /// <param name="isRunning">Whether the node responds now.</param>
+    public string Advise(string node, bool isOwn, bool isRunning)
     {
-        { IsRepaired: true } => "It has been repaired since, and can prove its data in the next challenge.",
-        _ when !isOwn => "Its operator must start or repair it. The warning ends when it passes a challenge, or leaves the committee.",
-        { Refuted: > 0 } =>
-            "Check its disk and its log, and that the other nodes reach it at its URL. The warning ends when it passes a challenge.",
-        _ => $"Start or repair it. Then run {FormatRehearsal(node)} on the server, which checks its data and ends the warning.",
-    };
-
-    private string DescribeShare(int count) => count == Shards ? "all its shards" : $"{count} of its {HumanText.Count(Shards, "shard")}";
+        string rehearse = $"{FormatRehearsal(node)} on the server, which checks its data and ends the warning if that is complete.";
+        return this switch
+        {
+            { IsRepaired: true } => "It has been repaired since, and can prove its data in the next challenge.",
+            _ when !isOwn => "Tell its operator. The warning ends when it passes a challenge, or leaves the committee.",
+            { Refuted: > 0 } => (isRunning ? "" : "Start it. ")
+                + "Check its disk and its log, and that the other nodes reach it at its URL. The warning ends when it passes a challenge.",
+            _ when !isRunning => $"Start it. Then run {rehearse}",
+            { HasAnswered: true } => $"Check its disk. It rebuilds the data from the other nodes. Then run {rehearse}",
+            _ => $"It is running now. Run {rehearse}",
+        };
+    }
 }
 
 /// <summary>The result of the last storage challenge that counted.</summary>

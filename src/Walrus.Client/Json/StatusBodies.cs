@@ -9,7 +9,7 @@ namespace Walrus.Client.Json;
 
 /// <summary>The response to <c>GET /v1/network/status</c>: the status of the whole network, as seen by one process.</summary>
 internal sealed record NetworkStatusBody(
-    [Keywords(NetworkStatusBody.Statuses), Description("Unhealthy: nothing can be stored.")] string Status,
+    [Keywords(NetworkStatusBody.Statuses), Description("Unhealthy: nothing can be stored, or nothing read.")] string Status,
     uint Epoch,
     int Shards,
     [Description("How many more nodes may fail, the largest first. -1: too many have failed already.")] ToleranceBody Tolerance,
@@ -30,7 +30,8 @@ internal sealed record NetworkStatusBody(
     [OmitNull, Description("The last storage challenge that counted. Absent if none of the last 30 epochs had one.")]
     LastChallengeBody? LastChallenge = null,
     [OmitNull, Description("What would be lost with the machine of each PostgreSQL database. Absent if there is none.")]
-    DatabaseBody[]? Databases = null)
+    DatabaseBody[]? Databases = null,
+    [AlwaysSent, Description("Whether reads and writes work.")] VerdictBody? Verdict = null)
 {
     public const string Healthy = "Healthy", Degraded = "Degraded", Unhealthy = "Unhealthy";
     private const string Statuses = """{"enum":["Healthy","Degraded","Unhealthy"]}""";
@@ -214,7 +215,7 @@ internal sealed record NodeStatusBody(
     Amount CapacityBytes,
     [Description("Blobs that it is rebuilding; null if it does not respond.")] ulong? Repairs,
     [Description("null if it does not respond.")] ulong? BlocksBehind,
-    [OmitNull, Description("What keeps it from voting or from taking uploads, named as in /health.")] string[]? Problems = null,
+    [OmitNull, Description("What keeps it from voting, storing or serving, named as in /health.")] string[]? Problems = null,
     [AlwaysSent, Description("The release that it runs according to the ledger, such as 1.1.")] string? Release = null,
     [OmitNull, Description("Present until it passes a later storage challenge, or leaves the committee.")]
     FailedProofBody? FailedProof = null)
@@ -260,7 +261,9 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("Sent only between processes, for the network's history.")] IncidentBody[]? Incidents = null,
     [OmitNull, Description("Sent only between processes: its nodes that were repaired after a failed proof.")] string[]? Repaired = null,
     [OmitNull, Description("Sent only between processes, so that each incident is sent once.")] NoticeBookBody? Notices = null,
-    [OmitNull, Description("Sent only between processes. The network's databases include these.")] DatabaseBody[]? Databases = null)
+    [OmitNull, Description("Sent only between processes. The network's databases include these.")] DatabaseBody[]? Databases = null,
+    [OmitNull, Description("Sent only between processes: the nodes that fail its requests.")] DoubtBody[]? Doubts = null,
+    [OmitNull, Description("The faults that development controls keep active in its nodes.")] NodeFaultBody[]? Faults = null)
 {
     /// <summary>Calls each process by the name of its resource, unless that name would fit another process too.</summary>
     public static IEnumerable<ProcessStatusBody> NameByResource(IReadOnlyCollection<ProcessStatusBody> processes) =>
@@ -281,6 +284,8 @@ internal sealed record ProcessStatusBody(
             : problem.Describe();
     }
 }
+
+internal sealed record NodeFaultBody(string Node, string Kind, double Rate);
 
 internal sealed record FundsBody([Description("gateway or s3.")] string Account, Address Address, Amount Balance);
 

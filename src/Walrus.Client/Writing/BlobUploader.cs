@@ -50,6 +50,12 @@ internal sealed class BlobUploader(
     /// <summary>The cache in which the slivers of encoded blobs are recorded for this process's reader.</summary>
     internal KnownSlivers? Known { get; init; }
 
+    /// <summary>Is told when a node fails an upload.</summary>
+    internal Action<CommitteeMember, Exception>? OnNodeFailure { get; init; }
+
+    /// <summary>Is told when too few nodes confirm an upload.</summary>
+    internal Action? OnNoQuorum { get; init; }
+
     /// <summary>
     /// Computes a blob's metadata. If the blob has a moderate size and enough memory is free, its slivers are encoded in the same pass.
     /// Otherwise it is encoded again during the upload, in batches that fit in memory.
@@ -213,6 +219,7 @@ internal sealed class BlobUploader(
         UploadQuorum quorum = new(committee, job, verifier)
         {
             IsAwaited = member => job.AwaitsEveryNode && !clients.For(committee.Members[member]).Uploads.HasOutage,
+            OnFailure = OnNodeFailure,
         };
         // The nodes probably still hold a recently uploaded blob, so query them before sending slivers.
         SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null ? blob.Slivers : null;
@@ -233,6 +240,11 @@ internal sealed class BlobUploader(
             if (!isInBackground)
                 await GraceAsync(upload.Finished, quorumTime, stop.Token).ConfigureAwait(false);
             return new UploadResult(certificate, quorum.Results());
+        }
+        catch (InsufficientConfirmationsException)
+        {
+            OnNoQuorum?.Invoke();
+            throw;
         }
         finally
         {

@@ -64,6 +64,9 @@ internal sealed class UploadQuorum : IDisposable
     /// </summary>
     public Func<int, bool> IsAwaited { get; init; } = static _ => false;
 
+    /// <summary>Is told of a member's failure before that can decide the upload.</summary>
+    public Action<CommitteeMember, Exception>? OnFailure { get; init; }
+
     /// <summary>Whether a member has failed, or has not finished.</summary>
     public bool LacksMembers
     {
@@ -107,6 +110,7 @@ internal sealed class UploadQuorum : IDisposable
     /// <summary>Records a node's failure.</summary>
     public void Fail(int member, Exception failure)
     {
+        OnFailure?.Invoke(_committee.Members[member], failure);
         lock (_gate)
         {
             _entries[member] = new Entry(NodeUploadState.Failed, failure, UploadFailure.MayRecover(failure), _entries[member].Failures + 1);

@@ -89,7 +89,7 @@ internal sealed record EpochGrid(uint[] Epochs, GridRow[] Rows, int Omitted)
         if (now.FindFailedProof(node) is not { } proof || proof.Epoch != epoch)
             return new GridCell(epoch, GridCell.Pending, "not decided yet");
         return ChallengeStrength.IsFailing(proof.Shards - proof.Unproven, proof.Shards)
-            ? new GridCell(epoch, NodeResultBody.Failed, "failed so far")
-            : new GridCell(epoch, NodeResultBody.Partial, "partly proven so far");
+            ? new GridCell(epoch, NodeResultBody.Failed, $"failed so far, {proof.GetCause().Describe()}")
+            : new GridCell(epoch, NodeResultBody.Partial, $"partly proven so far, {proof.GetCause().Describe()}");
     }
 }

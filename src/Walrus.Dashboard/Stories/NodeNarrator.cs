@@ -88,10 +88,6 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
         if (challenge.Nodes.FirstOrDefault(result => result.Node == node.Id) is not { Reason: { } reason } proof)
             return null;
 
-        // The dashboard reads only recent events, so on a busy server it may have missed the node's answer.
-        if (IsNow && proof.Round is null && view.Moment.Ledger.Challenge.Answered.ContainsKey(node.Id))
-            return null;
-
         string shards = $"{proof.Proven} of its {Words.Count(proof.Shards, "shard")}";
         string result = proof.Lost is { } lost
             ? $"It proved {shards} ({reason}), and lost {Words.Wal(lost)}."

@@ -18,7 +18,7 @@ internal static class OldEpochs
         {
             if (await archive.FindEndAsync(number, cancellationToken) is not { } end)
                 continue;
-            foreach (LedgerEvent item in end.Events)
+            foreach (LedgerEvent item in end.Rounds.Concat(end.Events))
                 writer.Take(item, Views.Words.At(end.TimestampMs));
         }
 

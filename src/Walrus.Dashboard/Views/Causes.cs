@@ -23,6 +23,8 @@ internal sealed record Causes(Cause[] All, Notice[] Notices, OutlookBody[] Outlo
     // Further nodes get a line each, so that a large outage does not fill the page.
     private const int MaxNodes = 3;
 
+    private const int MaxNames = 8;
+
     public static Causes Of(NetworkView view)
     {
         List<Notice> left = [.. view.Notices];
@@ -35,6 +37,7 @@ internal sealed record Causes(Cause[] All, Notice[] Notices, OutlookBody[] Outlo
             causes.Add(new Cause(Views.Notices.LevelOf(disk), trouble, [.. effects, .. general], disk.DescribeRemedy()) { Disk = index });
         }
 
+        causes.AddRange(Group(view, left));
         causes.AddRange(view.Nodes.Select(node => OfNode(view.Moment, node, left)).OfType<Cause>().Take(MaxNodes));
         OutlookBody[] outlook = OutlookView.ListAlerts(view.Moment);
         return new Causes([.. causes], [.. left], causes is [] ? outlook : Array.FindAll(outlook, static entry => !IsExplained(entry)));
@@ -42,6 +45,36 @@ internal sealed record Causes(Cause[] All, Notice[] Notices, OutlookBody[] Outlo
 
     // The page's headline already says that redundancy is low.
     private static bool IsExplained(OutlookBody entry) => entry is { Kind: OutlookBody.Redundancy, Level: not OutlookBody.Critical };
+
+    /// <summary>Returns one cause for each state in which several members are, such as being down.</summary>
+    private static IEnumerable<Cause> Group(NetworkView view, List<Notice> left) =>
+        from node in view.Nodes
+        where node is { Shards: > 0, Sign: { Answers: false } or { Problems: [_, ..] } }
+            && left.Exists(notice => notice.Link == Views.Notices.LinkOf(node.Id))
+        group node by node.State into same
+        where same.Count() > 1
+        select OfNodes(view.Moment, [.. same], left);
+
+    private static Cause OfNodes(NetworkMoment moment, NodeView[] nodes, List<Notice> left)
+    {
+        left.RemoveAll(notice => nodes.Any(node => notice.Link == Views.Notices.LinkOf(node.Id)));
+        int unproven = nodes.Count(node => moment.FindFailedProof(node.Id) is { IsRepaired: false });
+        int leaving = nodes.Count(static node => node.Standing is { IsAtFault: true, IsKept: false });
+        string?[] effects =
+        [
+            unproven == 0 ? null : $"{unproven} of them failed their storage proof.",
+            leaving == 0 ? null : $"{leaving} of them will lose their shards.",
+        ];
+        bool areDown = nodes[0].Sign is { Answers: false };
+        string state = areDown ? "are down" : $"count as failed ({nodes[0].State})";
+        string headline = $"{nodes.Length} nodes {state}, with {Words.Count(nodes.Sum(static node => node.Shards), "shard")}";
+        string remedy = areDown ? "Start them. Their logs say why they have stopped." : "Repair them. Their logs say what is wrong.";
+        return new Cause(Level.Warning, headline, [.. effects.OfType<string>()], remedy)
+        {
+            Link = "nodes",
+            Details = $"They are {Words.List([.. nodes.Select(static node => node.Name)], MaxNames)}.",
+        };
+    }
 
     private static Cause? OfNode(NetworkMoment moment, NodeView node, List<Notice> left)
     {

@@ -16,6 +16,8 @@ internal sealed record ChallengeView(
     uint Epoch, Level Level, string Sentence, ImmutableArray<RoundView> Rounds,
     ImmutableArray<NodeProof> Nodes, DisputeMatrix Disputes, DateTimeOffset? TranscriptAt)
 {
+    private const string TooFew = "Too few nodes took part, so the challenge was not held. Nothing was proven, and no node is penalized.";
+
     /// <summary>Whether the challenge's epoch has ended.</summary>
     public bool IsPast { get; private init; }
 
@@ -44,7 +46,7 @@ internal sealed record ChallengeView(
         ImmutableArray<NodeProof> nodes = NodeProof.All(moment, story, isNow);
         (Level level, string sentence) = story.Settled is { } settled
             ? Judge(settled.Applied, nodes)
-            : isNow ? Describe(moment, story, rounds) : (Level.Unknown, "The epoch ended without a result.");
+            : isNow ? Describe(moment, rounds, nodes) : (Level.Unknown, "The epoch ended without a result.");
         return new ChallengeView(
             epoch, level, sentence, rounds, nodes, DisputeMatrix.Of(ledger, story), isNow ? TimeOfTranscript(moment) : null)
         {
@@ -74,6 +76,8 @@ internal sealed record ChallengeView(
     private static (Level Level, string Sentence) Judge(bool applied, ImmutableArray<NodeProof> nodes)
     {
         int shards = nodes.Sum(static node => node.Shards), proven = nodes.Sum(static node => node.Proven);
+        if (!applied && nodes.All(static node => node.HasAnswered != true))
+            return (Level.Alarm, TooFew);
         if (!applied)
             return (
                 Level.Alarm,
@@ -83,7 +87,8 @@ internal sealed record ChallengeView(
             : (Level.Warning, $"{proven} of {shards} shards were proven. The others earned nothing.");
     }
 
-    private static (Level Level, string Sentence) Describe(NetworkMoment moment, ChallengeStory story, ImmutableArray<RoundView> rounds)
+    private static (Level Level, string Sentence) Describe(
+        NetworkMoment moment, ImmutableArray<RoundView> rounds, ImmutableArray<NodeProof> nodes)
     {
         LedgerFacts ledger = moment.Ledger;
         if (ledger.NoChallenges is { } reason)
@@ -92,18 +97,23 @@ internal sealed record ChallengeView(
             return (Level.Unknown, "The challenge will be scheduled once the shards have moved.");
         if (rounds.FirstOrDefault(static round => round.IsRunning) is { } running)
             return (Level.Notice, $"Round {running.Number} is running: the nodes are proving that they still have their data.");
-        int answered = Math.Max(story.Answers.Count(), ledger.Challenge.Answered.Count);
-        if (answered > 0)
-        {
-            string share = $"{answered} of {Words.Count(ledger.Current.Members.Count, "node")}";
-            return story.Disputes.IsEmpty && ledger.Challenge.Disputes.IsEmpty
-                ? (Level.Good, $"{share} answered, with no disputes.")
-                : (Level.Warning, $"{share} answered. Some answers are disputed.");
-        }
-
-        return rounds.FirstOrDefault(round => round.Pause > moment.Now) is { } next
-            ? (Level.Unknown, $"The next round begins in {Words.Span(next.Pause!.Value - moment.Now)}.")
+        RoundView? next = rounds.FirstOrDefault(round => round.Pause > moment.Now);
+        if (!ledger.Challenge.Answered.IsEmpty)
+            return DescribeAnswers(ledger, nodes, hasNextRound: next is not null);
+        return next is not null ? (Level.Unknown, $"The next round begins in {Words.Span(next.Pause!.Value - moment.Now)}.")
+            : ledger.Eligible > 0 ? (Level.Alarm, TooFew)
             : (Level.Unknown, "No blobs are eligible. Only blobs stored before the next committee is chosen count.");
+    }
+
+    private static (Level Level, string Sentence) DescribeAnswers(LedgerFacts ledger, ImmutableArray<NodeProof> nodes, bool hasNextRound)
+    {
+        string share = $"{ledger.Challenge.Answered.Count} of {Words.Count(nodes.Length, "node")} answered";
+        string[] failed = [.. from node in nodes where node.Reason is not null && (node.HasAnswered == true || !hasNextRound)
+                              select $"{node.Name} ({node.Reason})"];
+        return failed is [_, ..] ? (Level.Warning, $"{share}. {Words.List(failed)} failed.")
+            : !ledger.Challenge.Disputes.IsEmpty ? (Level.Warning, $"{share}. Some answers are disputed.")
+            : ledger.Challenge.Answered.Count < nodes.Length ? (Level.Notice, $"{share}. The others can answer in the next round.")
+            : (Level.Good, $"{share}, with no disputes.");
     }
 }
 

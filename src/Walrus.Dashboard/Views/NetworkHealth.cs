@@ -1,3 +1,4 @@
+using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -38,11 +39,16 @@ public enum Level
 public sealed record NetworkHealth(
     Level Level, string Headline, string Sentence, int Shards, int Answering, int ToRead, int ToWrite, int Nodes)
 {
+    private const string AtLimit = "One more failed node stops writes";
+
     /// <summary>Whether every blob can be read.</summary>
-    public bool ReadsAreSafe => Held >= ToRead;
+    public bool ReadsAreSafe => Verdict?.Readable is null or VerdictBody.All;
 
     /// <summary>Whether blobs can be stored.</summary>
-    public bool WritesAreSafe => Answering - Impaired >= ToWrite;
+    public bool WritesAreSafe => Verdict?.CanWrite ?? true;
+
+    /// <summary>Whether reads and writes work, or null until the nodes have been probed.</summary>
+    internal VerdictBody? Verdict { get; init; }
 
     /// <summary>The number of shards whose nodes respond, but do not vote or do not accept uploads.</summary>
     internal int Impaired { get; init; }
@@ -54,7 +60,7 @@ public sealed record NetworkHealth(
     internal bool SharesOneDisk { get; init; }
 
     /// <summary>Whether the numbers come from a current probe of the nodes.</summary>
-    internal bool IsProbed { get; init; }
+    internal bool IsProbed => Verdict is not null;
 
     /// <summary>The number of shards that are reachable and hold their data.</summary>
     internal int Held => Answering - Incomplete;
@@ -81,7 +87,7 @@ public sealed record NetworkHealth(
         int answering = margin.CountShards(static member => member.Responds);
         health = health with
         {
-            IsProbed = true,
+            Verdict = (margin with { Unreadable = moment.Unreadable }).Judge(moment.LedgerWorks),
             SharesOneDisk = members.Count > 1 && moment.Layout.Devices.Length >= members.Count
                 && moment.Layout.Devices.DistinctBy(static device => device.Device).Count() == 1,
             Answering = answering,
@@ -91,11 +97,19 @@ public sealed record NetworkHealth(
         string nodes = away == 0
             ? $"All {members.Count} nodes {(health.Impaired == 0 ? "are up" : "respond")}."
             : $"{away} of {members.Count} nodes {(away == 1 ? "is" : "are")} down.";
-        string sentence = $"{nodes} {DescribeIncomplete(members, moment)}{DescribeImpaired(margin)}{Describe(health, margin.Weakest)}";
+        string sentence = $"{nodes} {DescribeIncomplete(members, moment)}{DescribeImpaired(margin)}{health.Verdict.Describe()}";
+        return Conclude(health with { Sentence = sentence }, margin, moment);
+    }
+
+    private static NetworkHealth Conclude(NetworkHealth health, Margin margin, NetworkMoment moment)
+    {
         (Level level, string headline) = Judge(health, margin, moment);
+        if (health.Verdict!.IsAtLimit && level < Level.Warning)
+            return health with { Level = Level.Warning, Headline = AtLimit };
+        string sentence = health.Verdict.IsAtLimit && !moment.IsStorageServer ? $"{health.Sentence} {AtLimit}." : health.Sentence;
         if (level != Level.Alarm && health.WritesAreSafe && moment.MissedChallenge is { } missed)
             return health with { Level = Level.Warning, Headline = "Storage is not proven", Sentence = $"{sentence} {missed}" };
-        if (level < Level.Warning && ListUnproven(members, moment) is [_, ..] unproven)
+        if (level < Level.Warning && ListUnproven(moment.Ledger.Current.Members, moment) is [_, ..] unproven)
         {
             string subject = unproven is [var only] ? $"{only} failed its" : $"{unproven.Length} nodes failed their";
             (level, headline) = (Level.Warning, $"{subject} storage proof");
@@ -110,7 +124,9 @@ public sealed record NetworkHealth(
             return (Level.Alarm, "Data is unavailable until more nodes are up");
         if (health.Answering < health.ToRead)
             return (Level.Alarm, $"{margin.Weakest.ToTitle()} blobs are unavailable until more nodes are up");
-        if (!health.ReadsAreSafe)
+        if (health.Verdict!.Readable == VerdictBody.None && !moment.Layout.HasDiskOut)
+            return (Level.Alarm, "Data is unavailable until nodes are repaired");
+        if (health.Held < health.ToRead)
             return (Level.Alarm, "Some data may be lost");
         if (margin.IsExhausted || (margin.IsLow && health.Incomplete > 0))
             return (Level.Warning, "Redundancy is low");
@@ -136,7 +152,7 @@ public sealed record NetworkHealth(
     ];
 
     private static string DescribeIncomplete(IEnumerable<CommitteeMember> members, NetworkMoment moment) =>
-        members.Count(member => moment.SignOf(member.Node)?.IncompleteShards > 0) switch
+        members.Count(member => moment.SignOf(member.Node) is { IsUp: true, IncompleteShards: > 0 }) switch
         {
             0 => "",
             1 => "1 node is missing data. ",
@@ -144,17 +160,8 @@ public sealed record NetworkHealth(
         };
 
     private static string DescribeImpaired(Margin margin) => string.Concat(
-        from member in margin.Members
+        from member in margin.Members.OrderBy(static member => member.Name, NaturalOrder.Comparer)
         where member.Problems.Length > 0
-        select $"{member.Name} counts as failed ({NodeHandicaps.Describe(member.Problems)}). ");
-
-    private static string Describe(NetworkHealth health, EncodingType weakest) => (health.ReadsAreSafe, health.WritesAreSafe) switch
-    {
-        (true, true) => "Reads and writes work.",
-        (true, false) => "Only reads work.",
-        (false, true) when health.Held >= health.ToReadFull => $"Reads of {weakest.ToName()} blobs may fail.",
-        (false, false) when health.Held >= health.ToReadFull => "Only reads of full blobs work.",
-        (false, true) => "Reads may fail.",
-        _ => "Reads and writes fail.",
-    };
+        group member.Name by NodeHandicaps.Describe(member.Problems) into same
+        select $"{Words.List([.. same])} {(same.Count() == 1 ? "counts" : "count")} as failed ({same.Key}). ");
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
 using Walrus.Ledger.Challenges;
@@ -21,18 +22,18 @@ public sealed record NodeProof(
     public int Shards => Proven + Refuted.Length + Silent.Length;
 
     /// <summary>Explains why shards are unproven, or null if all shards are proven.</summary>
-    public string? Reason
-    {
-        get
-        {
-            List<string> reasons = [];
-            if (!Silent.IsEmpty)
-                reasons.Add(DescribeSilence());
-            if (!Refuted.IsEmpty)
-                reasons.Add(Refuted.Length == Shards ? "all answers refuted" : $"answers refuted for {Describe(Refuted)}");
-            return reasons.Count == 0 ? null : string.Join("; ", reasons);
-        }
-    }
+    public string? Reason => Proven == Shards ? null
+        : WasLeftAlone ? "took part, but too few others did"
+        : Proven == 0 ? Cause.Describe()
+        : $"{Cause.Describe()} in {Describe([.. Silent.Union(Refuted)])}";
+
+    /// <summary>Whether the node answered the challenge, or null if that is no longer known.</summary>
+    internal bool? HasAnswered { get; init; }
+
+    /// <summary>Whether the node was ready for a challenge that could not be opened.</summary>
+    internal bool WasLeftAlone { get; init; }
+
+    private ProofCause Cause => new(Shards, Shards - Proven, Refuted.Length, HasAnswered);
 
     /// <summary>Whether the node proved too few shards to pass the storage challenge.</summary>
     internal bool IsFailing => ChallengeStrength.IsFailing(Proven, Shards);
@@ -42,42 +43,51 @@ public sealed record NodeProof(
     {
         ArgumentNullException.ThrowIfNull(moment);
         ArgumentNullException.ThrowIfNull(story);
-        Dictionary<ObjectId, int> rounds = story.Rounds
-            .SelectMany(static round => round.Answers.Select(answers => (answers.Node, Round: round.Number + 1)))
-            .ToDictionary(static item => item.Node, static item => item.Round);
-        IEnumerable<NodeProof> nodes = story.Settled is { } settled
-            ? settled.Members.Select(member => Settle(moment.Ledger, member, RoundOf(member.Node)))
-            : isNow ? Follow(moment.Ledger, story, RoundOf) : [];
+        IEnumerable<NodeProof> nodes = story.Settled is { } settled ? settled.Members.Select(member => Settle(moment, story, member))
+            : isNow ? Follow(moment.Ledger)
+            : [];
         return [.. nodes.OrderBy(static node => node.Name, NaturalOrder.Comparer)];
-
-        int? RoundOf(ObjectId node) => rounds.TryGetValue(node, out int round) ? round : null;
     }
 
-    // When a node answers a challenge, it leaves out any shard that lacks data.
-    private string DescribeSilence() => (Round, Silent.Length == Shards) switch
+    internal static ProofCause CauseOf(ChallengeOutcome member, bool? hasAnswered) => new(
+        member.Proven + member.Unproven.Length, member.Unproven.Length, ShardsWith(member, UnprovenReason.Refuted).Length, hasAnswered);
+
+    /// <summary>Returns whether a node answered in a past epoch, or null if the first events of that challenge were not read.</summary>
+    internal static bool? FindAnswer(EpochHistory history, uint epoch, ObjectId node) => history.FindChallenge(epoch) switch
     {
-        (null, true) => "did not answer",
-        (_, true) => "answered, but lacked data in all its shards",
-        _ => $"lacked data in {Describe(Silent)}",
+        { } story when story.Answers.Any(answers => answers.Node == node) => true,
+        { } story when history.Trail.IsWhole || story.Rounds is [{ Number: 0, Opening: not null }, ..] => false,
+        _ => null,
     };
 
-    private static NodeProof Settle(LedgerFacts ledger, ChallengeOutcome member, int? round) => new(
-        member.Node, ledger.NameOf(member.Node), round, member.Proven,
-        ShardsWith(member, UnprovenReason.Refuted), ShardsWith(member, UnprovenReason.NotCommitted), member.Forfeited + member.Penalty);
+    private static NodeProof Settle(NetworkMoment moment, ChallengeStory story, ChallengeOutcome member) => new(
+        member.Node, moment.Ledger.NameOf(member.Node),
+        story.Answers.FirstOrDefault(answers => answers.Node == member.Node)?.Round + 1, member.Proven,
+        ShardsWith(member, UnprovenReason.Refuted), ShardsWith(member, UnprovenReason.NotCommitted), member.Forfeited + member.Penalty)
+    {
+        HasAnswered = FindAnswer(moment.History, story.Epoch, member.Node),
+        WasLeftAlone = story.Rounds.All(static round => round.Opening is null)
+            && story.Rounds.Any(round => round.Nonces.Contains(member.Node)),
+    };
 
     private static ImmutableArray<int> ShardsWith(ChallengeOutcome member, UnprovenReason reason) =>
         [.. member.Unproven.Where(shard => shard.Reason == reason).Select(static shard => (int)shard.Shard.Value)];
 
-    private static IEnumerable<NodeProof> Follow(LedgerFacts ledger, ChallengeStory story, Func<ObjectId, int?> roundOf)
+    /// <summary>Reads the ledger's record of the running challenge, which is complete although the dashboard may miss events.</summary>
+    private static IEnumerable<NodeProof> Follow(LedgerFacts ledger)
     {
-        HashSet<ShardIndex> answered = [.. story.Answers.SelectMany(static answers => answers.Shards)];
-        HashSet<ShardIndex> refuted = [.. story.Disputes.SelectMany(static dispute => dispute.Refuted)];
-        return ledger.Current.Members.Select(member => new NodeProof(
-            member.Node, ledger.NameOf(member.Node), roundOf(member.Node),
-            member.Shards.Count(shard => answered.Contains(shard) && !refuted.Contains(shard)),
-            [.. member.Shards.Where(refuted.Contains).Select(static shard => (int)shard.Value).Order()],
-            [.. member.Shards.Where(shard => !answered.Contains(shard)).Select(static shard => (int)shard.Value).Order()],
-            Lost: null));
+        int[] against = ledger.Challenge.WeightsAgainst(ledger.Current);
+        return
+            from member in ledger.Current.Members
+            let round = ledger.Challenge.Answered.TryGetValue(member.Node, out byte number) ? number + 1 : (int?)null
+            let shards = member.Shards.Order().ToLookup(ledger.Challenge.Commitments.ContainsKey, static shard => (int)shard.Value)
+            let refuted = shards[true].Where(shard => ChallengeStrength.IsRefuted(against[shard], ledger.Current.Weight)).ToArray()
+            select new NodeProof(
+                member.Node, ledger.NameOf(member.Node), round, shards[true].Count() - refuted.Length, [.. refuted], [.. shards[false]],
+                Lost: null)
+            {
+                HasAnswered = round is not null,
+            };
     }
 
     private static string Describe(ImmutableArray<int> shards) => $"{(shards.Length == 1 ? "shard" : "shards")} {Words.Ranges(shards)}";

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Watching;
@@ -23,8 +24,12 @@ public sealed record NodeRecord(uint Epoch, ulong Reward, ChallengeOutcome? Outc
     {
         null => "no challenge",
         { Unproven.IsEmpty: true } => $"{Outcome.Proven}/{Outcome.Proven} shards proven",
-        _ => $"{Outcome.Proven}/{Outcome.Proven + Outcome.Unproven.Length} shards proven",
+        _ when !Applied => "too few took part, so it did not count",
+        _ => $"{Outcome.Proven}/{Outcome.Proven + Outcome.Unproven.Length} shards proven, {Cause?.Describe()}",
     };
+
+    /// <summary>Why shards are unproven, or null if no challenge was held.</summary>
+    internal ProofCause? Cause { get; init; }
 }
 
 /// <summary>A storage node.</summary>
@@ -104,7 +109,7 @@ public sealed record NodeView
             {
                 null => (Level.Unknown, "checking"),
                 { Answers: false } => (Level.Warning, "down"),
-                { IsUp: false } => (Level.Warning, NodeHandicaps.Describe(sign.Problems)),
+                { Problems: [_, ..] } => (Level.Warning, NodeHandicaps.Describe(sign.Problems)),
                 _ when moment.FindFailedProof(id) is { IsRepaired: false } => (Level.Warning, "failed proof"),
                 { Report.Backlog: > 0 } or { IncompleteShards: > 0 } => (Level.Notice, "repairing"),
                 _ => (Level.Good, "up"),
@@ -117,12 +122,12 @@ public sealed record NodeView
             Shards = member?.Weight ?? 0,
             NextShards = ledger.Next?.Find(id)?.Weight ?? 0,
             Sign = sign,
-            Records = [.. moment.History.Epochs.Select(epoch => RecordOf(epoch, id)).OfType<NodeRecord>()],
+            Records = [.. moment.History.Epochs.Select(epoch => RecordOf(moment.History, epoch, id)).OfType<NodeRecord>()],
             Notices = member is not null ? [.. Views.Notices.OfMember(moment, member)]
                 : Views.Notices.OfStanding(ledger, id) is { } notice ? [notice]
                 : [],
             Standing = standing,
-            Advice = standing?.Advise(moment.HasDisks(facts.Name)),
+            Advice = standing?.Advise(moment.HasDisks(facts.Name), mayBeDown: sign is not { Answers: true }),
         };
     }
 
@@ -135,16 +140,12 @@ public sealed record NodeView
         _ => (Level.Unknown, "no shards"),
     };
 
-    private static NodeRecord? RecordOf(PastEpoch epoch, ObjectId node)
+    private static NodeRecord? RecordOf(EpochHistory history, PastEpoch epoch, ObjectId node)
     {
-        foreach (NodeReward reward in epoch.Rewards.Rewards)
-        {
-            if (reward.Node == node)
-                return new NodeRecord(
-                    epoch.Number, reward.Amount, epoch.Challenge?.Members.FirstOrDefault(member => member.Node == node),
-                    epoch.Challenge?.Applied ?? false);
-        }
-
-        return null;
+        ChallengeOutcome? outcome = epoch.Challenge?.Members.FirstOrDefault(member => member.Node == node);
+        ProofCause? cause = outcome is null ? null : NodeProof.CauseOf(outcome, NodeProof.FindAnswer(history, epoch.Number, node));
+        return epoch.Rewards.Rewards.Where(reward => reward.Node == node)
+            .Select(reward => new NodeRecord(epoch.Number, reward.Amount, outcome, epoch.Challenge?.Applied ?? false) { Cause = cause })
+            .FirstOrDefault();
     }
 }

@@ -50,6 +50,8 @@ internal static class Notices
         NodeSign? sign = moment.SignOf(member.Node);
         if (sign is { Answers: false })
             yield return Warn($"is down, with {Words.Count(member.Weight, "shard")}.");
+        if (sign is { IsUp: true, Problems: [_, ..] })
+            yield return Warn($"counts as failed: {NodeHandicaps.Describe(sign.Problems)}.");
         if (sign is { Answers: true, IsUp: false })
             yield return Warn($"cannot serve its {Words.Count(member.Weight, "shard")}: {NodeHandicaps.Describe(sign.Problems)}.");
         else if (sign?.Report is { Backlog: > 0 } report)
@@ -67,7 +69,7 @@ internal static class Notices
         if (proof is { IsRepaired: true })
             yield return new(Level.Notice, $"{name} failed its storage proof in epoch {proof.Epoch}, but has been repaired since.", link);
         else if (proof is not null)
-            yield return Warn($"failed its storage proof in epoch {proof.Epoch}.");
+            yield return Warn($"failed its storage proof in epoch {proof.Epoch}: {proof.GetCause().Describe()}.");
         if (OfStanding(ledger, member.Node) is { } standing)
             yield return standing;
         else if (ledger.Challenge.Failing.Contains(member.Node) && proof is not { IsRepaired: true })

@@ -61,6 +61,15 @@ public sealed record NetworkMoment
     /// <summary>The disks of the cluster's nodes.</summary>
     internal DiskLayout Layout { get; init; } = DiskLayout.Unknown;
 
+    /// <summary>Whether the nodes have found unreadable blobs.</summary>
+    internal UnreadableKind Unreadable { get; init; }
+
+    /// <summary>Where the server's keys are, or null if it keeps none. Only the server's owner may see this.</summary>
+    internal KeyLocation? KeysForOwner { get; init; }
+
+    /// <summary>Whether the ledger makes blocks.</summary>
+    internal bool LedgerWorks => Trouble is null && Status?.Ledger.DatabaseAnswers != false;
+
     /// <summary>The status without problem details and folder paths, or null until the cluster has been queried.</summary>
     internal NetworkStatusBody? Status { get; init; }
 
@@ -117,7 +126,7 @@ public sealed record NetworkMoment
 
     /// <summary>Returns what to do about a member's failed proof, or null if it has none.</summary>
     internal string? AdviseOnProof(ObjectId node) => Status?.Nodes.FirstOrDefault(known => known.Id == node) is { } found
-        ? found.FailedProof?.Advise(found.Name, isOwn: Status.ReportsFailedProof(found.Name))
+        ? found.FailedProof?.Advise(found.Name, Status.ReportsFailedProof(found.Name), isRunning: SignOf(node) is not { Answers: false })
         : null;
 
     /// <summary>Whether a node runs with <c>--disks</c>.</summary>

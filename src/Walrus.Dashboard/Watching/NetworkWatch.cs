@@ -66,6 +66,8 @@ internal sealed partial class NetworkWatch(
 
     internal NeededBlobs Needed { get; set; } = new();
 
+    internal KeyLocation? Keys { get; set; }
+
     internal bool HasS3 { get; set; }
 
     /// <summary>
@@ -193,6 +195,8 @@ internal sealed partial class NetworkWatch(
             Room = status?.Room,
             DiskTolerance = status?.DiskTolerance,
             Layout = survey?.Margin.Layout ?? DiskLayout.Unknown,
+            Unreadable = survey?.Margin.Unreadable ?? UnreadableKind.None,
+            KeysForOwner = Keys,
             Status = status,
             StatusForOwner = survey?.Status,
             Incidents = survey?.Incidents.WithoutReasons() ?? [],

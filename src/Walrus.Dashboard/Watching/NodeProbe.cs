@@ -36,7 +36,7 @@ internal sealed class NodeProbe(
     /// <summary>
     /// The probe that queries the nodes. A server replaces this default with a probe that uses the operator's configured node addresses.
     /// </summary>
-    internal CommitteeProbe Committee { get; set; } = new(committees.Replica, clients, parts: new(), clock);
+    internal CommitteeProbe Committee { get; set; } = new(committees.Replica, clients, parts: new(), clock, evidence: new());
 
     /// <summary>Logs why a node counts as down.</summary>
     internal OutageLog? Outages { get; set; }

@@ -11,6 +11,7 @@ using Walrus.Core.Quilts;
 using Walrus.Gateway.Http;
 using Walrus.Ledger.Objects;
 using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Aggregating;
@@ -18,7 +19,7 @@ namespace Walrus.Gateway.Aggregating;
 /// <summary>Reads blobs. A read checks that the blob is certified, then fetches its metadata, and then fetches its slivers.</summary>
 internal sealed class Aggregator(
     LedgerReplica replica, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts,
-    ReadPause pause, Blocklist? blocked)
+    ReadPause pause, RequestEvidence evidence, Blocklist? blocked)
 {
     /// <summary>The size of the largest blob that may be read, or null if there is no limit.</summary>
     public long? MaxBlobSize { get; init; }
@@ -29,14 +30,15 @@ internal sealed class Aggregator(
     /// Returns an aggregator that skips verification and may return incorrect bytes. Use it only for self-authenticating content.
     /// </summary>
     public Aggregator WithoutVerification() =>
-        new(replica, committees, reader, quilts, pause, blocked) { MaxBlobSize = MaxBlobSize, SkipsRoots = true };
+        new(replica, committees, reader, quilts, pause, evidence, blocked) { MaxBlobSize = MaxBlobSize, SkipsRoots = true };
 
-    public Aggregator WithoutSizeLimit() => new(replica, committees, reader, quilts, pause, blocked) { SkipsRoots = SkipsRoots };
+    public Aggregator WithoutSizeLimit() =>
+        new(replica, committees, reader, quilts, pause, evidence, blocked) { SkipsRoots = SkipsRoots };
 
     /// <summary>
     /// Returns an aggregator that ignores the operator's blocklist and size limit, for data that is not served to clients.
     /// </summary>
-    public Aggregator Unfiltered() => new(replica, committees, reader, quilts, pause, blocked: null);
+    public Aggregator Unfiltered() => new(replica, committees, reader, quilts, pause, evidence, blocked: null);
 
     /// <summary>Throws unless the blob is certified.</summary>
     /// <exception cref="RefusalException">The blob is not certified, or is blocked.</exception>
@@ -135,6 +137,11 @@ internal sealed class Aggregator(
         catch (BlobUnavailableException ex) when (IsBlocked(ex, committee))
         {
             throw Refusals.Blocked(blob);
+        }
+        catch (BlobUnavailableException)
+        {
+            evidence.NoteFailedRequest();
+            throw;
         }
     }
 

@@ -11,6 +11,7 @@ using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Blobs.Storing;
 using Walrus.Gateway.Collections;
 using Walrus.Runtime.Challenges;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.Replica;
@@ -34,7 +35,8 @@ internal sealed class BlobServices
         {
             Reputation = reader.Reputation,
         };
-        Aggregator = new Aggregator(Get<LedgerReplica>(), Get<ReadingCommittees>(), reader, Quilts, Get<ReadPause>(), Blocklist)
+        Aggregator = new Aggregator(
+            Get<LedgerReplica>(), Get<ReadingCommittees>(), reader, Quilts, Get<ReadPause>(), Get<RequestEvidence>(), Blocklist)
         {
             MaxBlobSize = settings.Reading.MaxBlobSize,
         };

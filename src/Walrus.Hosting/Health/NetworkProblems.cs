@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using Walrus.Client.Health;
+using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Text;
+using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Epochs;
 using Walrus.Hosting.Nodes;
@@ -21,48 +23,56 @@ namespace Walrus.Hosting.Health;
 /// <summary>Reports the network's problems as this process sees them: unreachable nodes, an old ledger, late epochs.</summary>
 internal sealed class NetworkProblems(
     HealthRegistry registry, ProcessIdentity identity, LedgerReplica replica, CommitteeProbe probe, LocalNodes own, NetworkClock clock,
-    ClusterNodes cluster, DevelopmentMode development, ExpiryGuard expiry, ColumnProblems columns) : IJob, IHostedService
+    ClusterNodes cluster, DevelopmentMode development, ExpiryGuard expiry, ColumnProblems columns, RequestEvidence evidence,
+    ProofBook proofs, NetworkSurvey survey) : IWakingJob, IHostedService
 {
     private const int NamedNodes = 4;
 
     // An idle network makes a block every 30 seconds.
     internal static readonly TimeSpan OldBlock = TimeSpan.FromSeconds(75);
-    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1), Rest = TimeSpan.FromSeconds(1);
 
-    public JobOptions Options { get; } = new("node_probes");
+    private bool _hasStarted;
 
-    public TimeSpan Period => TimeSpan.FromSeconds(10);
+    // Whether the present outage has had an effect, so that it is reported without a grace period.
+    private bool _isCertain;
 
-    /// <summary>Probes the nodes of other processes once. The nodes of this process report their own problems.</summary>
-    internal async Task ProbeAsync(CancellationToken cancellationToken)
+    public JobOptions Options { get; } = new("node_probes") { IsAlsoPeriodic = true, RunsBeforeClockMoves = true };
+
+    /// <summary>An outage is probed more often, so that its end is dated well.</summary>
+    public TimeSpan Period => TimeSpan.FromSeconds(_isCertain ? 2 : 10);
+
+    private bool ServesClients => identity.Roles is not ["node"];
+
+    public Task NextWakeUp() => evidence.NextFailedRequest();
+
+    /// <summary>Probes the committee once. The nodes of this process count for the verdict, but report their own problems.</summary>
+    /// <param name="skipsGrace">Whether a development clock is about to jump past the grace period.</param>
+    internal async Task ProbeAsync(bool skipsGrace, CancellationToken cancellationToken)
     {
         using IDisposable untraced = SuppressInstrumentationScope.Begin();
+        _isCertain |= evidence.TakeFailedRequest() || skipsGrace;
         HashSet<string> local = [.. own.All.Select(static node => node.Name)];
         ulong height = replica.Read(static machine => machine.Head.Height);
-        ProbeResult[] results = await probe.QueryAsync(
-            machine => from member in machine.CurrentCommittee.Members
-                       where !local.Contains(machine.FindNode(member.Node)!.Name)
-                       select member.Node,
-            cancellationToken);
-        replica.Contact?.Record(results);
-        ReportImpaired(results, height);
-        ReportRules(results);
-        ProbeResult[] down = [.. results.Where(static result => !result.IsReachable)];
-        (int shards, int away) = replica.Read(machine =>
-            (machine.Genesis.Shards, down.Sum(result => machine.CurrentCommittee.Find(result.Node.Id)?.Weight ?? 0)));
-        int reached = shards - away, toRead = new RedStuffParameters(shards).PrimarySymbols, toStore = ShardWeights.MinCorrect(shards);
+        ProbeResult[] all = await probe.QueryAsync(
+            static machine => machine.CurrentCommittee.Members.Select(static member => member.Node), cancellationToken);
+        ProbeResult[] others = Array.FindAll(all, result => !local.Contains(result.Node.Name));
+        replica.Contact?.Record(others);
+        ReportImpaired(all, local, height);
+        ReportRules(others);
+        ReportVerdict(all, height, skipsGrace);
 
-        string reach = $"This process reaches only {reached} of {shards} shards";
-        string advice = $"No response from {Describe(down)}. Check the network and these nodes.";
-        bool servesClients = identity.Roles is not ["node"];
-        bool isCutOff = servesClients && reached < toRead;
-        registry.Report(Problems.CutOff, isCutOff ? $"{reach}; a read needs {toRead}. {advice}" : null);
-        registry.Report(Problems.NoQuorum, reached < toStore && !isCutOff ? $"{reach}; a store needs {toStore}. {advice}" : null);
         // Node-only processes do not report this, because they would all duplicate the gateways' report.
+        ProbeResult[] down = ServesClients ? [.. others.Where(static result => !result.IsReachable)] : [];
         registry.Report(
-            Problems.NodesDown, servesClients && down.Length > 0 ? $"No response from {Describe(down)}. See `walrus status`." : null,
+            Problems.NodesDown, down is [] ? null : $"No response from {Describe(down)}. See `walrus status`.",
             [.. down.Select(static result => result.Node.Name)]);
-        await columns.EvaluateAsync(results);
+        await columns.EvaluateAsync(others);
+
+        // Only a node's own process sees its repair, and its report tells this one.
+        if (ServesClients && replica.Read(proofs.List).Exists(failure =>
+            !failure.Proof.IsRepaired && !local.Contains(failure.Node) && cluster.Hosts(failure.Node)))
+            await survey.ListReportsAsync();
     }
 
     public Task StartAsync(CancellationToken cancellationToken)
@@ -82,7 +92,16 @@ internal sealed class NetworkProblems(
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        await ProbeAsync(cancellationToken);
+        // The first step runs at the start, when the nodes do not listen yet.
+        if (!Interlocked.Exchange(ref _hasStarted, true))
+            return StepResult.Done;
+        await ProbeAsync(skipsGrace: false, cancellationToken);
+        return StepResult.Done with { Rest = Task.Delay(Rest, clock.Underlying, cancellationToken) };
+    }
+
+    public async Task<StepResult> SettleAsync(CancellationToken cancellationToken)
+    {
+        await ProbeAsync(skipsGrace: true, cancellationToken);
         return StepResult.Done;
     }
 
@@ -95,19 +114,66 @@ internal sealed class NetworkProblems(
         return string.Join(", ", named) + (down.Length > NamedNodes ? $" and {down.Length - NamedNodes} more" : "");
     }
 
+    /// <summary>Reports that reads or writes fail. A stalled ledger also stops writes, and is reported separately.</summary>
+    private void ReportVerdict(ProbeResult[] results, ulong height, bool skipsGrace)
+    {
+        Margin margin = replica.Read(machine => new Margin(
+            [.. results.Select(result => result.ToMember(machine, height))], machine.Genesis.Shards, EncodingType.RS2, DiskLayout.Unknown));
+        // The epoch has changed during the probe, and some members were not asked.
+        if (margin.CountShards(static _ => true) < margin.Shards)
+            return;
+        VerdictBody verdict = margin.Judge(ledgerWorks: true);
+        bool failsReads = ServesClients && verdict.Readable == VerdictBody.None;
+        _isCertain &= failsReads || !verdict.CanWrite;
+
+        // This takes the process out of its load balancer, so one failed request is not enough.
+        int reached = margin.CountShards(static member => member.Responds);
+        bool isCutOff = ServesClients && reached < margin.ToRead;
+        string advice = DescribeFailed(results, margin);
+        string reach = $"This process reaches only {reached} of {margin.Shards} shards; a read needs {margin.ToRead}. {advice}";
+        registry.Report(Problems.CutOff, isCutOff ? reach : null, isCertain: skipsGrace);
+
+        bool isReplaced = isCutOff && (!_isCertain || registry.FindReason(Problems.CutOff) is not null);
+        int serving = margin.CountShards(static member => member.ReturnsData), toStore = ShardWeights.MinCorrect(margin.Shards);
+        string writes = $"Writes fail: {margin.Writable} of {margin.Shards} shards can store, and a write needs {toStore}. {advice}";
+        string reads = $"Reads fail: {serving} of {margin.Shards} shards return data, and a read needs {margin.ToRead}. {advice}";
+        registry.Report(Problems.NoQuorum, verdict.CanWrite || isReplaced ? null : writes, isCertain: _isCertain);
+        registry.Report(Problems.ReadsFailing, failsReads && !isReplaced ? reads : null, isCertain: _isCertain);
+    }
+
+    private static string DescribeFailed(ProbeResult[] results, Margin margin)
+    {
+        ProbeResult[] down = Array.FindAll(results, static result => !result.IsReachable);
+        string[] impaired =
+        [
+            .. from member in margin.Members
+               where member.Problems is [_, ..]
+               select $"{member.Name.AsName()} ({NodeHandicaps.Describe(member.Problems)})",
+        ];
+        return (down is [] ? "" : $"No response from {Describe(down)}. ")
+            + (impaired is [] ? "" : $"These count as failed: {HumanText.Names(impaired, NamedNodes)}. ")
+            + "Check these nodes, and the network.";
+    }
+
     /// <summary>
     /// Reports impaired nodes. With independent operators, node-only processes do so too, because some operators monitor nothing else.
     /// </summary>
-    private void ReportImpaired(ProbeResult[] results, ulong height)
+    private void ReportImpaired(ProbeResult[] results, HashSet<string> local, ulong height)
     {
+        string[] corrupt =
+            [.. from result in results where result.Revealed.Contains(Problems.NodeCorrupt.Name) select result.Node.Name];
+        string liars = HumanText.Names([.. corrupt.Select(VisibleText.AsName)], NamedNodes);
+        registry.Report(Problems.NodeCorrupt, ServesClients && corrupt is [_, ..] ? $"Corrupt data comes from {liars}." : null, corrupt);
+
         (string Name, string Problems)[] impaired = replica.Read(machine => ((string, string)[])
         [
             .. from result in results
-               let problems = result.ListProblems(machine, height)
+               let found = local.Contains(result.Node.Name) ? result.Revealed : result.ListProblems(machine, height)
+               let problems = found.Except([Problems.NodeCorrupt.Name]).ToArray()
                where problems.Length > 0
                select (result.Node.Name, NodeHandicaps.Describe(problems)),
         ]);
-        bool isReported = impaired.Length > 0 && (identity.Roles is not ["node"] || replica.OrdersByCommittee);
+        bool isReported = impaired.Length > 0 && (ServesClients || replica.OrdersByCommittee);
         string names = string.Join(", ", impaired.Select(static node => $"{node.Name.AsName()} ({node.Problems})"));
         registry.Report(
             Problems.NodesImpaired, isReported ? $"These nodes respond, but count as failed: {names}. `walrus status` shows more." : null,

@@ -34,6 +34,7 @@ internal sealed class NodeFaults(LocalNode node, TimeProvider time)
             NodeFaultKind.DisputeAll => ChallengeConduct.DisputesAll,
             _ => ChallengeConduct.Honest,
         };
+        node.Fault = AffectsAnswers || node.Conduct != ChallengeConduct.Honest ? new(node.Name, fault.Name, fault.Rate) : null;
         if (fault.Kind == NodeFaultKind.DropSlivers)
             await DropAsync(fault);
         if (fault.Kind == NodeFaultKind.Wipe)

@@ -20,8 +20,8 @@ namespace Walrus.Node.Lifecycle;
 /// Unhealthy, because it must stay reachable to serve its remaining slivers.
 /// </summary>
 internal sealed partial class NodeProblems(
-    HealthRegistry registry, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ProofBook proofs, ILogger<NodeProblems> logger)
-    : IWakingJob
+    HealthRegistry registry, LocalNodes nodes, NodeHealers healers, LedgerReplica replica, ProofBook proofs, ILogger<NodeProblems> logger,
+    KeyLocation? keys = null) : IWakingJob
 {
     private const int EventsPerPage = 1000;
 
@@ -72,12 +72,14 @@ internal sealed partial class NodeProblems(
         Watch(Problems.NodeRepairs, () => healers.For(node).Backlog is > 0 and var blobs
             ? $"has lacked parts of blobs for an hour ({blobs} now). If `walrus status` shows no progress, check its network."
             : null);
-        Watch(Problems.NodeIdle, () => replica.Read(machine => FindIdleness(machine, node)));
+        Watch(Problems.NodeIdle, () => replica.Read(machine => FindIdleness(machine, node)) is { } idleness
+            ? keys?.Fill(idleness) ?? idleness
+            : null);
         Watch(Problems.NodeFunds, () => replica.Read(machine => machine.FindAccount(node.Account.Address)) is { Balance: 0 }
             ? $"cannot send all its transactions, as its account is empty: walrus send-wal --to {node.Account.Address} --amount 1"
             : null);
         Watch(Problems.NodeUnproven, () => replica.Read(machine => proofs.Find(machine, node.Name)) is { IsRepaired: false } proof
-            ? $"{proof.Describe()} {proof.Advise(node.Name, isOwn: true)}"
+            ? $"{proof.Describe()} {proof.DescribeCause()} {proof.Advise(node.Name, isOwn: true, isRunning: !node.Stopped)}"
             : null);
 
         void Watch(Problem problem, Func<string?> check) =>
@@ -110,7 +112,8 @@ internal sealed partial class NodeProblems(
         if (machine.CurrentCommittee.Find(node.Id) is not null && !machine.IsAbsent(node.Id))
             return null;
         CommitteeStanding standing = CommitteeStanding.Of(machine, node);
-        return standing.Advise(hasDisks: local.Store is MultiDiskStore) is { } advice ? $"{standing.Describe()} {advice}" : null;
+        string? advice = standing.Advise(hasDisks: local.Store is MultiDiskStore, mayBeDown: local.Stopped);
+        return advice is null ? null : $"{standing.Describe()} {advice}";
     }
 
     private void LogLosses(ChallengeSettled settled)

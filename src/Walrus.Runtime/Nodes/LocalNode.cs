@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
@@ -102,6 +103,9 @@ internal sealed class LocalNode
 
     /// <summary>The node's behavior in storage challenges. This is a development control.</summary>
     public ChallengeConduct Conduct { get; set; }
+
+    /// <summary>The fault that a development control keeps active in the node, or null.</summary>
+    internal NodeFaultBody? Fault { get; set; }
 
     /// <summary>The error added to the node's clock in storage challenges. This is a development control.</summary>
     public TimeSpan ClockError { get; set; }

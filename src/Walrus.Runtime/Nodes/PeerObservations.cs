@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Walrus.Client.Reading;
 using Walrus.Client.Watching;
+using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Runtime.Nodes;
 
@@ -13,11 +14,13 @@ internal sealed class PeerObservations : INodeObserver
 {
     private readonly ConcurrentDictionary<(string Node, NodeObservationKind Kind), long> _counts = new();
     private readonly Counter<long> _counter;
+    private readonly RequestEvidence _evidence;
 
     /// <summary>Creates an instance with all counts at zero.</summary>
-    public PeerObservations(IMeterFactory meters)
+    public PeerObservations(IMeterFactory meters, RequestEvidence evidence)
     {
         ArgumentNullException.ThrowIfNull(meters);
+        _evidence = evidence;
         _counter = meters.Create(WalrusTelemetry.Name)
             .CreateCounter<long>("walrus.node.failures", "{failure}", "Failed requests to storage nodes, by kind.");
     }
@@ -31,5 +34,7 @@ internal sealed class PeerObservations : INodeObserver
         ArgumentNullException.ThrowIfNull(observation);
         _counts.AddOrUpdate((observation.Node.Name, observation.Kind), 1, static (_, count) => count + 1);
         _counter.Add(1, new("node", observation.Node.Name), new("kind", observation.Kind.ToString()));
+        if (observation.Kind == NodeObservationKind.Wrong)
+            _evidence.NoteCorruptAnswer(observation.Node.NodeId, observation.Blob);
     }
 }

@@ -23,14 +23,14 @@ public sealed class ChallengesTests(Browser browser, Network network)
         await network.AdvanceAsync(TimeSpan.FromMinutes(58));
         await network.InjectAsync(4, "none");
         ILocator node = window.Page.Locator(".proofs tbody tr", new() { HasTextString = "node-4" });
-        await Expect(node).ToContainTextAsync("all answers refuted", new() { Timeout = 60_000 });
+        await Expect(node).ToContainTextAsync("answers refuted", new() { Timeout = 60_000 });
         await Expect(window.Page.Locator(".matrix tbody tr").First).ToBeVisibleAsync();
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Verify this transcript" }).ClickAsync();
         await Expect(window.Page.Locator(".verdict")).ToContainTextAsync("Verified.", new() { Timeout = 60_000 });
 
         await network.AdvanceEpochAsync();
         await window.GoAsync($"/challenges/{epoch}");
-        await Expect(node).ToContainTextAsync("not paid: all answers refuted", new() { Timeout = 60_000 });
+        await Expect(node).ToContainTextAsync("not paid: answers refuted", new() { Timeout = 60_000 });
         Assert.Empty(window.Complaints);
     }
 }

@@ -28,6 +28,21 @@ public sealed class DevelopmentTests(Browser browser, Network network)
     }
 
     [Fact]
+    public async Task On_a_phone_the_result_of_a_control_appears_in_view()
+    {
+        await using Window window = await browser.OpenAsync(network.Dashboard, width: 390, height: 844);
+        await window.GoAsync("/development");
+
+        await window.Page.GetByLabel("Fault").Last.SelectOptionAsync("none");
+        await window.Page.GetByRole(AriaRole.Button, new() { Name = "Inject" }).ClickAsync();
+
+        ILocator result = window.Page.Locator("main > [role=status]");
+        await Expect(result).ToContainTextAsync("No fault on node-0: done.");
+        await Expect(result).ToBeInViewportAsync(new() { Ratio = 1 });
+        Assert.Empty(await window.InspectAsync("development"));
+    }
+
+    [Fact]
     public async Task A_request_with_a_foreign_host_gets_no_control_buttons()
     {
         using HttpClient client = new() { BaseAddress = network.Dashboard };

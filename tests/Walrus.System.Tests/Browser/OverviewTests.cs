@@ -25,16 +25,28 @@ public sealed class OverviewTests(Browser browser, Network network)
         for (int node = 0; node < 3; node++)
             await network.StopNodeAsync(node);
         await Expect(sentence).ToHaveTextAsync("3 of 10 nodes are down. Reads and writes work.", Soon);
-        await Expect(window.Page.GetByText("node-2 is down")).ToBeVisibleAsync();
+        await Expect(headline).ToHaveTextAsync("One more failed node stops writes", Soon);
+        await Expect(window.Page.Locator(".cause .headline")).ToContainTextAsync("3 nodes are down");
         await network.StopNodeAsync(3);
         await Expect(headline).ToHaveTextAsync("Writes are unavailable", Soon);
+        await Expect(window.Page.Locator(".cause")).ToHaveCountAsync(1);
+        Assert.Empty(await window.InspectAsync("outage"));
         for (int node = 0; node < 4; node++)
             await network.StartNodeAsync(node);
+        await Expect(sentence).ToHaveTextAsync("All 10 nodes are up. Reads and writes work.", Soon);
+        await network.AdvanceAsync(TimeSpan.FromMinutes(1));
+        await network.StopNodeAsync(0);
+        await network.AdvanceAsync(TimeSpan.FromMinutes(1));
+        await network.StartNodeAsync(0);
         await Expect(headline).ToHaveTextAsync("Your data is intact, but a disk failure can lose it", Soon);
 
         int before = int.Parse(await epoch.TextContentAsync() ?? "", CultureInfo.InvariantCulture);
         await network.AdvanceEpochAsync();
         await Expect(epoch).ToHaveTextAsync($"{before + 1}", Soon);
+
+        await window.GoAsync("/incidents");
+        await Expect(window.Page.Locator(".course").First).ToContainTextAsync("It began again.", new() { Timeout = 30_000 });
+        Assert.Empty(await window.InspectAsync("incidents"));
         Assert.Empty(window.Complaints);
     }
 
@@ -45,6 +57,7 @@ public sealed class OverviewTests(Browser browser, Network network)
         await window.GoAsync("/");
         IPage page = window.Page;
         await Expect(page.Locator(".epoch")).ToBeInViewportAsync(new() { Ratio = 1 });
+        await Expect(page.Locator(".epoch .ending")).ToContainTextAsync(new Regex(@"Epoch \d+ ends .* UTC"));
         await Expect(page.Locator(".attention")).ToBeInViewportAsync();
         Assert.Empty(await window.FindBarriersAsync());
         Assert.Equal(0, await window.OverflowAsync());
@@ -60,6 +73,11 @@ public sealed class OverviewTests(Browser browser, Network network)
         await nodes.ClickAsync();
         await Expect(page.Locator("h1")).ToHaveTextAsync("Nodes");
         await Expect(nodes).ToBeHiddenAsync();
+        await page.GetByRole(AriaRole.Navigation, new() { Name = "Nodes" }).GetByText("Incidents").ClickAsync();
+        await Expect(page.Locator("h1")).ToHaveTextAsync("Incidents");
+
+        await window.GoAsync("/epochs");
+        await Expect(page.Locator(".title .ending")).ToBeInViewportAsync(new() { Ratio = 1 });
         Assert.Empty(window.Complaints);
     }
 

@@ -35,7 +35,7 @@ public sealed class StorageServerTests(Browser browser) : IDisposable
         await Expect(page.Locator(Buckets)).ToContainTextAsync("There are no buckets yet.");
         await Expect(page.Locator(".space")).ToContainTextAsync(new Regex(@"Room in compact buckets\s*\d.*Room in full buckets\s*\d"));
         await Expect(page.Locator(".backup li").First).ToHaveTextAsync("No backup is recorded.");
-        await Expect(page.Locator("main")).Not.ToContainTextAsync("Stake and votes");
+        await Expect(page.Locator("main")).Not.ToContainTextAsync(new Regex("Stake and votes|WAL|FROST"));
 
         await CreateBucketAsync("photos");
         await Expect(page.Locator($"{Buckets} li")).ToContainTextAsync(new Regex(@"photos\s*1(\.0+)? MiB 1 object"));

@@ -14,6 +14,7 @@ using Walrus.Gateway.Relaying;
 using Walrus.Grains.Blobs;
 using Walrus.Ledger.Accounts;
 using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.Ordering;
@@ -81,6 +82,8 @@ internal sealed class Publishers
         verifier: Get<LedgerFounding>().Signatures, meters: Get<IMeterFactory>())
     {
         Known = Get<BlobReader>().Known,
+        OnNodeFailure = Get<RequestEvidence>().NoteFailedUpload,
+        OnNoQuorum = Get<RequestEvidence>().NoteFailedRequest,
     };
 
     private T Get<T>() where T : notnull => _services.GetRequiredService<T>();

@@ -21,6 +21,9 @@ internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string?
 
     public Exception? Cause { get; init; }
 
+    /// <summary>The problems that requests have revealed, and that the node does not report. <see cref="Health"/> includes them.</summary>
+    public string[] Revealed { get; init; } = [];
+
     /// <summary>
     /// Returns the node's <see cref="NodeHandicaps"/>. This also checks the node's lag behind the prober's height, because the node may not
     /// know that it is far behind.
@@ -32,10 +35,19 @@ internal sealed record ProbeResult(StorageNode Node, NodeHealth? Health, string?
         string[] reported = Health?.Problems ?? [];
         return lags ? [.. reported.Union([Problems.CatchingUp.Name])] : reported;
     }
+
+    /// <summary>Returns what the node can do. One that only refuses to report is assumed to work.</summary>
+    public MemberState ToMember(LedgerMachine machine, ulong height) =>
+        MemberState.Of(Node.Name, machine.CurrentCommittee.Find(Node.Id)?.Weight ?? 0, Health) with
+        {
+            Responds = IsReachable,
+            Problems = ListProblems(machine, height),
+        };
 }
 
 /// <summary>Probes the health of storage nodes over HTTP, using the addresses and keys that are recorded on the ledger.</summary>
-internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients clients, ConsensusDependencies parts, NetworkClock clock)
+internal sealed class CommitteeProbe(
+    LedgerReplica replica, StorageNodeClients clients, ConsensusDependencies parts, NetworkClock clock, RequestEvidence evidence)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -60,10 +72,16 @@ internal sealed class CommitteeProbe(LedgerReplica replica, StorageNodeClients c
         try
         {
             Uri url = parts.Peers.UrlOf(node.Name, node.Url);
-            NodeHealth health = await clients.For(url, node.NetworkKey).GetHealthAsync(detailed: false, cancellationToken);
-            return HasKeyOf(node, health)
-                ? new ProbeResult(node, health, Failure: null, IsReachable: true)
-                : new ProbeResult(node, Health: null, "another node responds at its URL", IsReachable: false);
+            StorageNodeClient client = clients.For(url, node.NetworkKey);
+            NodeHealth health = await client.GetHealthAsync(detailed: false, cancellationToken);
+            if (!HasKeyOf(node, health))
+                return new ProbeResult(node, Health: null, "another node responds at its URL", IsReachable: false);
+            int shards = replica.Read(static machine => machine.Genesis.Shards);
+            string[] revealed = [.. (await evidence.CheckAsync(node.Id, client, shards, cancellationToken)).Except(health.Problems)];
+            return new ProbeResult(node, health with { Problems = [.. health.Problems, .. revealed] }, Failure: null, IsReachable: true)
+            {
+                Revealed = revealed,
+            };
         }
         // Catch all exceptions, because the ledger accepts any string as a URL and the server at that URL may not be a storage node.
         catch (Exception exception)

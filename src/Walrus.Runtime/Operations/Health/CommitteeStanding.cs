@@ -90,16 +90,21 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
 
     /// <summary>Returns advice on how the node can get shards and rewards again, or null if no action is needed.</summary>
     /// <param name="hasDisks">Whether the node runs with <c>--disks</c>, in which case it rejoins automatically.</param>
-    public string? Advise(bool hasDisks) => this switch
+    /// <param name="mayBeDown">Whether the node is not known to respond.</param>
+    public string? Advise(bool hasDisks, bool mayBeDown)
     {
-        { IsKept: true } => "Repair it, or add a node.",
-        { Exclusion: Exclusion.LowStake } => "`walrus node add` stakes enough.",
-        { IsAtFault: false } => null,
-        _ when IsOpenNetwork || hasDisks => "It returns by itself once it runs and has no other problem.",
-        { IsMember: true } => $"Start or repair it. If it passes this epoch's challenge, it gets shards again in epoch {Epoch + 2}.",
-        { IsSuspended: true } => $"Start or repair it. Once the committee of epoch {Epoch + 1} is chosen, run {FormatReturnCommand()}.",
-        _ => $"Start or repair it, and then run {FormatReturnCommand()}.",
-    };
+        string repair = mayBeDown ? "Make sure that it runs, and repair what made it fail." : "Repair what made it fail.";
+        return this switch
+        {
+            { IsKept: true } => "Repair it, or add a node.",
+            { Exclusion: Exclusion.LowStake } => "`walrus node add` stakes enough.",
+            { IsAtFault: false } => null,
+            _ when IsOpenNetwork || hasDisks => "It returns by itself once it runs and has no other problem.",
+            { IsMember: true } => $"{repair} If it passes this epoch's challenge, it gets shards again in epoch {Epoch + 2}.",
+            { IsSuspended: true } => $"{repair} Once the committee of epoch {Epoch + 1} is chosen, run {FormatReturnCommand()}.",
+            _ => $"{repair} Then run {FormatReturnCommand()}.",
+        };
+    }
 
     private static bool IsExpelled(LedgerMachine machine, ObjectId node) =>
         machine.Challenge.Suspended.Contains(node) || machine.CouldRejoin(node);
@@ -115,6 +120,6 @@ internal sealed record CommitteeStanding(Exclusion Exclusion, uint Epoch)
     private string FormatReturnCommand()
     {
         bool isPlain = Url.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '.' or '-' or '_');
-        return $"`walrus node add {(isPlain ? Url : "URL")} --keys DIR`";
+        return $"`walrus node add {(isPlain ? Url : "URL")}{KeyLocation.Placeholder}`";
     }
 }

@@ -64,7 +64,8 @@ internal sealed partial class HealthRegistry : IJob
 
     /// <summary>Reports a problem, or clears it if the reason is null. Reporting it again only updates the reason.</summary>
     /// <param name="nodes">The nodes that cause a problem of the whole process. Each gets an incident of its own.</param>
-    public void Report(Problem problem, string? reason, string[]? nodes = null)
+    /// <param name="isCertain">Whether the problem has already had an effect, so that it gets no grace period.</param>
+    public void Report(Problem problem, string? reason, string[]? nodes = null, bool isCertain = false)
     {
         if (reason is not null && IsUnknown(problem))
             reason = null;
@@ -81,7 +82,7 @@ internal sealed partial class HealthRegistry : IJob
             state.Since ??= _time.GetTimestamp();
             state.Nodes = nodes;
             state.Reason = StackFrame().Replace(reason, "").ReplaceLineEndings(" ").Visible();
-            BeginIfDue(problem, state);
+            BeginIfDue(problem, state, isCertain);
         }
     }
 
@@ -116,8 +117,8 @@ internal sealed partial class HealthRegistry : IJob
         }
     }
 
-    /// <summary>Returns the problems as of the last check, once for each node that they concern.</summary>
-    public List<(Problem Problem, string? Node, string Reason)> ListByNode()
+    /// <summary>Returns the problems as of the last check, once for each node that they concern, with the grace that they got.</summary>
+    public List<(Problem Problem, string? Node, string Reason, TimeSpan Waited)> ListByNode()
     {
         lock (_lock)
         {
@@ -126,7 +127,7 @@ internal sealed partial class HealthRegistry : IJob
                 .. from entry in _states
                    where entry.Value.IsActive
                    from node in entry.Value.Nodes ?? (string?[])[entry.Key.Node]
-                   select (entry.Key, node, entry.Value.Reason!),
+                   select (entry.Key, node, entry.Value.Reason!, entry.Value.Waited),
             ];
         }
     }
@@ -149,11 +150,14 @@ internal sealed partial class HealthRegistry : IJob
         }
     }
 
-    private void BeginIfDue(Problem problem, State state)
+    private void BeginIfDue(Problem problem, State state, bool isCertain = false)
     {
-        if (state is not { IsActive: false, Since: { } since } || _time.GetElapsedTime(since) < problem.Grace)
+        if (state is not { IsActive: false, Since: { } since })
             return;
-        state.IsActive = true;
+        TimeSpan waited = _time.GetElapsedTime(since);
+        if (waited < problem.Grace && !isCertain)
+            return;
+        (state.IsActive, state.Waited) = (true, waited < problem.Grace ? waited : problem.Grace);
         if (problem.Kind.IsLogged)
             Log.Begins(_logger, problem.Kind.Stops == ListenerRoles.None ? "Degraded" : "Unhealthy", problem.Name, state.Reason!);
     }
@@ -194,6 +198,8 @@ internal sealed partial class HealthRegistry : IJob
         public string? Reason { get; set; }
 
         public string[]? Nodes { get; set; }
+
+        public TimeSpan Waited { get; set; }
 
         public bool IsActive { get; set; }
     }

@@ -47,6 +47,21 @@ internal sealed record Margin(MemberState[] Members, int Shards, EncodingType We
 
     public int CountShards(Func<MemberState, bool> counts) => Members.Where(counts).Sum(static member => member.Shards);
 
+    /// <summary>Decides whether reads and writes work. Nothing else does.</summary>
+    /// <param name="ledgerWorks">Whether the ledger makes blocks, which every write needs.</param>
+    public VerdictBody Judge(bool ledgerWorks)
+    {
+        int toReadFull = StoredEncodings.ShardsToRead(Shards, EncodingType.RS2);
+        // A node that lacks some of its data may still have what a read needs.
+        string readable = CountShards(static member => member.ReturnsData) < toReadFull ? VerdictBody.None
+            : Held < toReadFull || Unreadable == UnreadableKind.Any ? VerdictBody.Some
+            : !IsBroken ? VerdictBody.All
+            : Weakest.HasColumns() ? VerdictBody.Full
+            : VerdictBody.Some;
+        bool canWrite = ledgerWorks && Writable >= ShardWeights.MinCorrect(Shards);
+        return new VerdictBody(canWrite, readable, IsAtLimit: canWrite && Writable < Shards && OfNodes().Writes == 0);
+    }
+
     public ToleranceBody OfNodes() => Tolerate(GroupByDisk([]));
 
     /// <summary>Returns how many disks can fail. A node whose disks are unknown counts as one disk.</summary>

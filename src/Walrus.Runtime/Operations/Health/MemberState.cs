@@ -28,7 +28,10 @@ internal sealed record MemberState(string Name, int Shards, bool Responds = true
 
     public bool AcceptsUploads => Responds && !Problems.Any(NodeHandicaps.StopsUploads);
 
-    public bool ServesReads => Responds && !IsOutdated && !Problems.Any(NodeHandicaps.StopsReads);
+    /// <summary>Whether the node returns the slivers that it has.</summary>
+    public bool ReturnsData => Responds && !Problems.Any(NodeHandicaps.StopsReads);
+
+    public bool ServesReads => ReturnsData && !IsOutdated;
 
     /// <summary>Returns a copy in which the shards that the other nodes have refuted do not count as holding their data.</summary>
     public MemberState After(FailedProofBody? proof) => proof is { IsRepaired: false, Refuted: > 0 }

@@ -28,7 +28,7 @@ internal sealed record SurveyResult(NetworkStatusBody Status, Margin Margin)
 internal sealed class NetworkSurvey(
     LedgerReplica replica, ILedgerJournal journal, CommitteeProbe probe, ProcessReporter self, ISiloStatusOracle silos,
     IGrainFactory grains, NetworkClock clock, ConsensusMonitor consensus, SpaceMeter meter, ProofBook proofs, NeededBlobs needed,
-    ILogger<NetworkSurvey> logger)
+    RequestEvidence evidence, ILogger<NetworkSurvey> logger)
 {
     private const string JournalPeer = "the ledger's journal";
 
@@ -80,6 +80,8 @@ internal sealed class NetworkSurvey(
         Task<ProbeResult[]> probing = QueryNodesAsync();
         (Task<ProcessStatusBody[]> asking, Task<bool> reading) = (QueryProcessesAsync(), JournalAnswersAsync());
         (ProbeResult[] probed, ProcessStatusBody[] processes, bool journalAnswers) = (await probing, await asking, await reading);
+        if (evidence.Adopt(processes.SelectMany(static process => process.Doubts ?? [])))
+            probed = await QueryNodesAsync();
         replica.Contact?.Record(probed);
         ulong? catchingUpTo = replica.Contact is { IsBehind: true } contact ? contact.ProvenHeight : null;
         string? proposer = consensus.Describe()?.Proposer;
@@ -96,11 +98,14 @@ internal sealed class NetworkSurvey(
             LedgerStatusBody ledger = new(
                 machine.Head.Height, ((long)clock.GetUnixMilliseconds() - (long)machine.Head.Header.TimestampMs) / 1000,
                 replica.Trouble is not null, orderer, JournalKind, journalAnswers, proposer, catchingUpTo);
+            VerdictBody verdict = catchingUpTo is null
+                ? margin.Judge(ledgerWorks: !ledger.IsStalled && journalAnswers)
+                : new(CanWrite: false, VerdictBody.Some);
             NetworkStatusBody body = new(
-                Judge(tolerance, ledger, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
+                Judge(verdict, nodes, processes), machine.Epoch.Value, machine.Genesis.Shards, tolerance, ledger,
                 new CapacityBody(machine.TotalCapacity, machine.UsedCapacity), machine.ExplainNoChallenges(), nodes,
-                [.. processes.Select(static process => process with { Incidents = null, Repaired = null, Notices = null })],
-                ShardWarnings.Of(machine), Encodings: machine.DescribeEncodings(), LastChallenge: proofs.Last);
+                [.. processes.Select(static process => process with { Incidents = null, Repaired = null, Notices = null, Doubts = null })],
+                ShardWarnings.Of(machine), Encodings: machine.DescribeEncodings(), LastChallenge: proofs.Last, Verdict: verdict);
             return (body, margin);
         });
         return new SurveyResult(AddOutlook(AddDiskTolerance(AddSpace(AddWarnings(AddDatabases(status))), measured), measured), measured)
@@ -196,9 +201,9 @@ internal sealed class NetworkSurvey(
     private string JournalKind => ((journal as IJournalWrapper)?.Stored ?? journal).GetType().Name
         .Replace("LedgerJournal", "", StringComparison.Ordinal).ToLowerInvariant();
 
-    private static string Judge(ToleranceBody tolerance, LedgerStatusBody ledger, NodeStatusBody[] nodes, ProcessStatusBody[] processes)
+    private static string Judge(VerdictBody verdict, NodeStatusBody[] nodes, ProcessStatusBody[] processes)
     {
-        if (tolerance.Writes < 0 || ledger.IsStalled || !ledger.DatabaseAnswers)
+        if (!verdict.CanWrite || verdict.Readable == VerdictBody.None)
             return NetworkStatusBody.Unhealthy;
         // Ignore a node that is down if it has no shards, because other nodes rebuild any data that it fails to hand over.
         bool isWell = nodes.All(static node => node is { State: NodeStatusBody.Up, Problems: null } or { Shards: 0, PlannedShards: 0 })
@@ -328,6 +333,13 @@ internal sealed class NetworkSurvey(
         ];
     }
 
+    /// <summary>Ends this process's incidents for repaired nodes. A process that lags may speak of an earlier failure.</summary>
+    private void AdoptRepairs(ProcessStatusBody process)
+    {
+        foreach (string node in process.Repaired ?? [])
+            proofs.NoteRebuild(node, replica.Read(machine => machine.Head.Height <= process.Height ? proofs.Find(machine, node) : null));
+    }
+
     private static ProcessStatusBody Silent(string name, ProcessStatusBody? last) =>
         new(name, Answers: false, last?.Roles ?? [], IsOrderer: false, 0, [], [], Resource: last?.Resource);
 
@@ -343,6 +355,7 @@ internal sealed class NetworkSurvey(
             using JsonDocument json = JsonDocument.Parse(report);
             ProcessStatusBody status = ApiJson.Read<ProcessStatusBody>(json.RootElement);
             _outages.Answered(peer);
+            AdoptRepairs(status);
             return status;
         }
         // Any failure is shown in the status as an unresponsive process.

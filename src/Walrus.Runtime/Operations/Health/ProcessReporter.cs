@@ -1,6 +1,7 @@
 using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
+using Walrus.Runtime.Nodes;
 using Walrus.Runtime.Operations.History;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Outlook;
@@ -52,7 +53,7 @@ internal sealed record NoticeReport(Func<NoticeBookBody> Describe);
 /// <summary>Describes this process.</summary>
 internal sealed class ProcessReporter(
     ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock, SpaceMeter meter,
-    ProofBook proofs, IncidentLog incidents,
+    ProofBook proofs, IncidentLog incidents, RequestEvidence evidence, LocalNodes own,
     JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null, LossReport? losses = null,
     RecoveryReport? recovery = null, ProcessWarnings? warnings = null, NoticeReport? notices = null, DatabaseReport? databases = null)
 {
@@ -81,7 +82,8 @@ internal sealed class ProcessReporter(
             problems, running, entries, listed, devices, unreadable, space, copies, warnings?.Texts, identity.Resource,
             [.. incidents.List().Take(MaxSentIncidents)],
             [.. from failure in proofs.List(machine) where failure.Proof.IsRepaired select failure.Node],
-            notices?.Describe(), databases?.Describe()));
+            notices?.Describe(), databases?.Describe(), evidence.ListConfirmed(),
+            own.All.Select(static node => node.Fault).OfType<NodeFaultBody>().ToArray() is [_, ..] faults ? faults : null));
     }
 
     private JobBody Describe(JobStatus job)

@@ -71,16 +71,18 @@ internal sealed class ProofBook
         if (last?.Epoch != previous && machine.Challenge.Failing.Contains(member.Node))
             return new FailedProofBody(previous, member.Weight, member.Weight, Refuted: 0);
         return last?.Nodes.FirstOrDefault(node => node.Id == member.Node) is { Unproven: > 0 } result
-            ? new FailedProofBody(last.Epoch, result.Proven + result.Unproven, result.Unproven, result.Refuted)
+            ? new FailedProofBody(
+                last.Epoch, result.Proven + result.Unproven, result.Unproven, result.Refuted, HasAnswered: result.HasAnswered)
             : null;
     }
 
-    private static FailedProofBody? Judge(uint epoch, MemberVerdict? now, FailedProofBody? past)
+    private static FailedProofBody? Judge(LedgerMachine machine, MemberVerdict? now, FailedProofBody? past)
     {
         if (now is { Unproven.IsEmpty: false })
         {
             int refuted = now.Unproven.Count(static shard => shard.Reason == UnprovenReason.Refuted);
-            return new FailedProofBody(epoch, now.Member.Weight, now.Unproven.Length, refuted);
+            bool hasAnswered = machine.Challenge.Answered.ContainsKey(now.Member.Node);
+            return new FailedProofBody(machine.Epoch.Value, now.Member.Weight, now.Unproven.Length, refuted, HasAnswered: hasAnswered);
         }
 
         // Answers can be disputed until the epoch ends, so a node that was refuted has not passed before then.
@@ -100,8 +102,12 @@ internal sealed class ProofBook
         Dictionary<string, FailedProofBody> failures = [];
         foreach ((int index, CommitteeMember member) in machine.CurrentCommittee.Members.Index())
         {
-            if (Judge(epoch, verdict?.Members[index], FindPast(machine, member, judgement?.Report)) is { } failure)
-                failures[machine.FindNode(member.Node)!.Name] = failure;
+            if (Judge(machine, verdict?.Members[index], FindPast(machine, member, judgement?.Report)) is not { } failure)
+                continue;
+            // On a busy ledger, the report of a past epoch no longer knows who has answered.
+            string name = machine.FindNode(member.Node)!.Name;
+            bool? hasAnswered = _failures.GetValueOrDefault(name) is { } seen && seen.Epoch == failure.Epoch ? seen.HasAnswered : null;
+            failures[name] = failure with { HasAnswered = failure.HasAnswered ?? hasAnswered };
         }
 
         // A round can end without a change to the challenge's record, so an answer from within a round has no such record.

@@ -16,7 +16,8 @@ namespace Walrus.Runtime.Operations.History;
 internal sealed partial class EpochArchive(
     LedgerReplica replica, LedgerArchive blocks, LedgerHistory history, EpochIndex index, ILogger<EpochArchive> logger)
 {
-    private const int MaxCached = 256;
+    private const int MaxCached = 256, EventsPerPage = 1000;
+    private const ulong MaxEventsBack = 20_000;
 
     private readonly ConcurrentDictionary<uint, EpochEnd> _cache = new();
     private long _reads;
@@ -107,7 +108,48 @@ internal sealed partial class EpochArchive(
         Interlocked.Increment(ref _reads);
         IReadOnlyList<LedgerEvent> all = await history.OfBlockAsync(height, cancellationToken) ?? [];
         LedgerEvent[] events = [.. all.Where(static item => item.Body is EpochRewardsPaid or ChallengeSettled or ActiveSetUpdated)];
-        return events.Any(static item => item.Body is EpochRewardsPaid) ? new EpochEnd(height, header.TimestampMs, events, mark) : null;
+        if (!events.Any(static item => item.Body is EpochRewardsPaid))
+            return null;
+        EpochEnd end = new(height, header.TimestampMs, events, mark);
+        return end.HasBlankMember ? end with { Rounds = await ReadRoundsAsync(events[0].Position, cancellationToken) } : end;
+    }
+
+    /// <summary>Returns the openings and answers of the epoch that ends at a position, or none if it cannot find them all.</summary>
+    private async Task<LedgerEvent[]> ReadRoundsAsync(ulong end, CancellationToken cancellationToken)
+    {
+        ulong first = Math.Max(history.First, end - Math.Min(end, MaxEventsBack));
+        List<LedgerEvent> found = [];
+        for (ulong next = end; next > first;)
+        {
+            IReadOnlyList<LedgerEvent> page = await ReadBeforeAsync(next, (int)Math.Min(next - first, EventsPerPage), cancellationToken);
+            foreach (LedgerEvent item in page.Reverse())
+            {
+                if (item.Body is ChallengeOpened or ChallengeAnswersCommitted)
+                    found.Add(item);
+                if (item.Position == 0 || item.Body is ChallengeOpened { Round: 0 } or EpochRewardsPaid)
+                    return [.. Enumerable.Reverse(found)];
+            }
+
+            next = page is [var oldest, ..] ? oldest.Position : first;
+        }
+
+        return [];
+    }
+
+    /// <summary>Returns the events just before a position, or none if they have been pruned meanwhile.</summary>
+    private async Task<IReadOnlyList<LedgerEvent>> ReadBeforeAsync(ulong end, int count, CancellationToken cancellationToken)
+    {
+        List<LedgerEvent> events = [];
+        try
+        {
+            while (events.Count < count)
+                events.AddRange(await history.ReadAsync(end - (ulong)(count - events.Count), count - events.Count, cancellationToken));
+            return events;
+        }
+        catch (EventsNotKeptException)
+        {
+            return [];
+        }
     }
 
     private Task<BlockHeader?> ReadHeaderAsync(ulong height, CancellationToken cancellationToken)

@@ -12,6 +12,15 @@ internal sealed record EpochEnd(ulong Height, ulong TimestampMs, LedgerEvent[] E
 {
     public EpochRewardsPaid Rewards => Events.Select(static item => item.Body).OfType<EpochRewardsPaid>().First();
 
+    /// <summary>
+    /// The openings and answers of the epoch's challenge. They are read only if a member has no answer for any shard, because the outcome
+    /// does not say whether it was silent or lacked all its data. Empty if they are not kept, or too far from the epoch's end.
+    /// </summary>
+    public LedgerEvent[] Rounds { get; init; } = [];
+
+    public bool HasBlankMember => Events.Select(static item => item.Body).OfType<ChallengeSettled>()
+        .Any(static settled => settled.Members.Any(IsBlank));
+
     public ObjectId[] Members => [.. Rewards.Rewards.Select(static reward => reward.Node)];
 
     /// <param name="next">The members of the following epoch, or null if they are not known.</param>
@@ -33,7 +42,14 @@ internal sealed record EpochEnd(ulong Height, ulong TimestampMs, LedgerEvent[] E
             Mark is null ? null : new Amount(Mark.StoredBytes), Mark?.MovedShards);
     }
 
-    private static NodeResultBody Describe(NodeReward reward, string name, ChallengeOutcome? outcome)
+    private static bool IsBlank(ChallengeOutcome member) =>
+        member.Proven == 0 && member.Unproven.All(static shard => shard.Reason == UnprovenReason.NotCommitted);
+
+    private bool? HasAnswered(ChallengeOutcome member) => !IsBlank(member) ? true
+        : Rounds is [] ? null
+        : Rounds.Any(item => item.Body is ChallengeAnswersCommitted answers && answers.Node == member.Node);
+
+    private NodeResultBody Describe(NodeReward reward, string name, ChallengeOutcome? outcome)
     {
         if (outcome is null)
             return new NodeResultBody(reward.Node, name, NodeResultBody.Unchallenged, 0, 0, 0, reward.Amount, 0UL);
@@ -42,6 +58,7 @@ internal sealed record EpochEnd(ulong Height, ulong TimestampMs, LedgerEvent[] E
             : NodeResultBody.Partial;
         int refuted = outcome.Unproven.Count(static shard => shard.Reason == UnprovenReason.Refuted);
         ulong lost = outcome.Forfeited + outcome.Penalty;
-        return new NodeResultBody(reward.Node, name, result, outcome.Proven, outcome.Unproven.Length, refuted, reward.Amount, lost);
+        return new NodeResultBody(
+            reward.Node, name, result, outcome.Proven, outcome.Unproven.Length, refuted, reward.Amount, lost, HasAnswered(outcome));
     }
 }

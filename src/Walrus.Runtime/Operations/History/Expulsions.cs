@@ -12,7 +12,11 @@ namespace Walrus.Runtime.Operations.History;
 /// <summary>When and why a node lost its shards through its own fault.</summary>
 /// <param name="StartMs">The end of <paramref name="FirstEpoch"/>, which is when the ledger judged that epoch.</param>
 /// <param name="FirstEpoch">The first of the epochs in a row in which it failed, or else its last epoch in the committee.</param>
-internal sealed record Expulsion(ObjectId Node, string Name, ulong StartMs, uint FirstEpoch, string Details);
+internal sealed record Expulsion(ObjectId Node, string Name, ulong StartMs, uint FirstEpoch, string Details)
+{
+    /// <summary>Each failure with its cause, and then the loss of the shards.</summary>
+    public IncidentStageBody[]? Stages { get; init; }
+}
 
 /// <summary>
 /// Finds out from the ledger which of this process's nodes are expelled, and since when. The time at which the process notices that will
@@ -56,7 +60,13 @@ internal sealed class Expulsions(LedgerReplica replica, EpochArchive epochs, Loc
         if (failures is not [_, .., var first])
             return new Expulsion(node.Id, node.Name, last.EndMs, last.Epoch, $"It {loss}.");
         string details = $"It was expelled: it failed the storage challenges of epochs {first.Epoch} to {newest}, and {loss}.";
-        return new Expulsion(node.Id, node.Name, first.EndMs, first.Epoch, details);
+        IEnumerable<IncidentStageBody> causes = Enumerable.Reverse(failures).Select(epoch =>
+            IncidentStageBody.OfFailure(epoch.EndMs, epoch.Epoch, epoch.Nodes.Single(result => result.Id == node.Id).GetCause()));
+        IncidentStageBody expelled = new(IncidentStageBody.Expelled, last.EndMs, last.Epoch + 1, $"It was expelled, and {loss}.");
+        return new Expulsion(node.Id, node.Name, first.EndMs, first.Epoch, details)
+        {
+            Stages = IncidentStageBody.Combine([.. causes], [expelled]),
+        };
 
         bool HasFailed(EpochReportBody epoch) => epoch.Nodes.Any(result => result.Id == node.Id && result.Result == NodeResultBody.Failed);
     }

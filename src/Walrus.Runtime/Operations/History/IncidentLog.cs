@@ -1,3 +1,4 @@
+using Walrus.Client.Health;
 using Walrus.Client.Json;
 
 namespace Walrus.Runtime.Operations.History;
@@ -58,7 +59,7 @@ internal sealed class IncidentLog
             _incidents[i] = unmatched.Remove(KeyOf(known), out IncidentBody? now)
                 ? Continue(known, now)
                 : finish(known with { EndMs = Math.Max(nowMs, known.StartMs), LastEpoch = Math.Max(epoch, known.FirstEpoch) });
-            hasChanged |= now is null || (_incidents[i].Problem, _incidents[i].RebuildMs) != (known.Problem, known.RebuildMs);
+            hasChanged |= now is null || StageOf(_incidents[i]) != StageOf(known);
         }
 
         foreach (IncidentBody incident in unmatched.Values)
@@ -69,12 +70,30 @@ internal sealed class IncidentLog
 
     private static (string, string?) KeyOf(IncidentBody incident) => (incident.GetTopic(), incident.Subject);
 
+    private static (string, ulong?, IncidentStageBody?) StageOf(IncidentBody incident) =>
+        (incident.Problem, incident.RebuildMs, incident.Stages?.LastOrDefault());
+
+    /// <summary>Records when an incident ended and when it came back, so that two short outages do not read as a long one.</summary>
+    private static IncidentBody Repeat(IncidentBody known, IncidentBody now)
+    {
+        ulong endMs = known.EndMs!.Value, startMs = Math.Max(now.StartMs, endMs);
+        IncidentStageBody ended = new(IncidentStageBody.Ended, endMs, known.LastEpoch, "It ended.");
+        IncidentStageBody repeated = new(IncidentStageBody.Repeated, startMs, now.FirstEpoch, "It began again.");
+        return known with
+        {
+            Count = known.Count + 1,
+            PausedMs = (known.PausedMs ?? 0) + startMs - endMs,
+            Stages = IncidentStageBody.Combine([ended], [.. known.Stages ?? [], repeated]),
+        };
+    }
+
     private static IncidentBody Continue(IncidentBody known, IncidentBody now) => known with
     {
         Problem = now.RebuildMs is null ? now.Problem : known.Problem,
         EndMs = now.EndMs,
         LastEpoch = Math.Max(now.LastEpoch, known.FirstEpoch),
-        Details = now.Details,
+        Details = now.Details ?? (now.Problem == Problems.NodeIdle.Name ? known.Details : null),
+        Stages = IncidentStageBody.Combine(known.Stages, now.Stages),
         Reason = Shorten(now.Reason) ?? known.Reason,
         RebuildMs = now.RebuildMs is null ? null : known.RebuildMs ?? now.RebuildMs,
     };
@@ -87,7 +106,7 @@ internal sealed class IncidentLog
         bool wasInterrupted = _interrupted.Remove(KeyOf(incident));
         if (last >= 0 && _incidents[last] is var known && known.StartMs <= incident.StartMs + RepeatMs
             && incident.StartMs <= known.EndMs + RepeatMs)
-            _incidents[last] = Continue(known, incident) with { Count = known.Count + (wasInterrupted ? 0 : 1) };
+            _incidents[last] = Continue(wasInterrupted ? known : Repeat(known, incident), incident);
         else
             _incidents.Add(incident with { Reason = Shorten(incident.Reason) });
     }

@@ -15,11 +15,11 @@ internal sealed class IncidentSources(
     public List<IncidentBody> List(ulong nowMs, uint epoch)
     {
         IncidentBody blank = new("", Subject: null, nowMs, EndMs: null, epoch, epoch);
-        List<(Problem Problem, string? Node, string Reason)> problems = registry.ListByNode();
+        List<(Problem Problem, string? Node, string Reason, TimeSpan Waited)> problems = registry.ListByNode();
         IEnumerable<IncidentBody> plain =
             from active in problems
             where active.Problem.Kind != Problems.NodeUnproven && !active.Problem.Kind.IsDiskState
-            let startMs = nowMs - Math.Min(nowMs, (ulong)active.Problem.Grace.TotalMilliseconds)
+            let startMs = nowMs - Math.Min(nowMs, (ulong)active.Waited.TotalMilliseconds)
             select blank with { Problem = active.Problem.Name, Subject = active.Node, StartMs = startMs, Reason = active.Reason };
         bool hasDiskProblem = problems.Exists(static active =>
             active.Problem.Kind == Problems.NodeRebuilding || active.Problem.Kind.IsDiskState);
@@ -38,7 +38,8 @@ internal sealed class IncidentSources(
             : machine.CurrentCommittee.Members.All(member => machine.FindNode(member.Node)!.Name != node) ? "It then left the committee."
             : machine.CertifiedCount == 0 ? "Then no blob was left to prove."
             : "It then passed a challenge.");
-        return incident with { Details = $"{incident.Details} {outcome}" };
+        IncidentStageBody end = new(IncidentStageBody.Ended, incident.EndMs!.Value, incident.LastEpoch, outcome);
+        return incident with { Details = $"{incident.Details} {outcome}", Stages = IncidentStageBody.Combine(incident.Stages, [end]) };
     }
 
     private IEnumerable<IncidentBody> ListDisks(IncidentBody blank) =>
@@ -65,6 +66,7 @@ internal sealed class IncidentSources(
             StartMs = expulsion.StartMs,
             FirstEpoch = expulsion.FirstEpoch,
             Details = expulsion.Details,
+            Stages = expulsion.Stages,
             Reason = idle?.Reason,
         };
 
@@ -78,5 +80,6 @@ internal sealed class IncidentSources(
             Subject = failure.Node,
             FirstEpoch = failure.Proof.Epoch,
             Details = failure.Proof.DescribeCause(),
+            Stages = [IncidentStageBody.OfFailure(blank.StartMs, failure.Proof.Epoch, failure.Proof.GetCause())],
         };
 }

@@ -56,12 +56,17 @@ internal static class IncidentTimeline
                 EndMs = last.EndMs is { } first && next.EndMs is { } second ? Math.Max(first, second) : null,
                 LastEpoch = Math.Max(last.LastEpoch, next.LastEpoch),
                 Count = Math.Max(last.Count, next.Count),
+                Stages = isLaterStage ? CombineStages(next, last) : CombineStages(last, next),
                 Processes = last.Processes?.Union(next.Processes ?? []).ToArray(),
             };
         }
 
         return merged;
     }
+
+    // Each process has its own times for pauses and for the end.
+    private static IncidentStageBody[]? CombineStages(IncidentBody shown, IncidentBody other) =>
+        IncidentStageBody.Combine(other.Stages?.Where(static stage => stage.IsOfLedger()).ToArray(), shown.Stages);
 
     private static IEnumerable<IncidentBody> Fold(List<IncidentBody> all)
     {
@@ -73,7 +78,7 @@ internal static class IncidentTimeline
                select titles is [] ? incident : incident with { Consequences = titles };
     }
 
-    /// <summary>Returns whether one incident follows from another. One that still lasts after its cause stands alone.</summary>
+    /// <summary>Returns whether one incident follows from another. One that outlasts its cause stands alone, with its own times.</summary>
     private static bool Explains(IncidentBody cause, IncidentBody effect)
     {
         bool isRelated = effect.GetKind().FollowsFrom switch
@@ -83,6 +88,6 @@ internal static class IncidentTimeline
             _ => false,
         };
         bool isDuring = effect.StartMs + SlackMs >= cause.StartMs && !(effect.StartMs > cause.EndMs);
-        return isRelated && isDuring && cause.Problem != effect.Problem && (cause.IsOngoing() || !effect.IsOngoing());
+        return isRelated && isDuring && cause.Problem != effect.Problem && (cause.IsOngoing() || effect.EndMs <= cause.EndMs + SlackMs);
     }
 }

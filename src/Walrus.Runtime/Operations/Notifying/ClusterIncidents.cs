@@ -51,7 +51,8 @@ internal sealed class ClusterIncidents
 
     /// <summary>Returns whether a problem may be absent only because a worse one has replaced it, or its check must wait.</summary>
     public bool MayBeHidden(ProblemKind kind) => _reported.SelectMany(static same => same).Any(other =>
-        other.IsOngoing() && (other.GetKind().Replaces == kind || (other.GetKind() == Problems.CatchingUp && kind.Basis != Basis.Process)));
+        other.IsOngoing()
+        && (other.GetKind().Replaces.Contains(kind) || (other.GetKind() == Problems.CatchingUp && kind.Basis != Basis.Process)));
 
     /// <summary>Returns whether this is a restore after which the server has started only once.</summary>
     public bool IsNewRestore(IncidentBody incident) =>

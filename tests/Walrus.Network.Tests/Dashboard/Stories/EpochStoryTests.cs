@@ -72,7 +72,7 @@ public sealed class EpochStoryTests
         Assert.Equal(
             ["failed the storage challenge", "failed the storage challenge again", "was expelled", "left the committee"],
             Enumerable.Range(1, 4).Select(epoch => NodeStoryOf((uint)epoch).Headline));
-        Assert.StartsWith("It proved 0 of its 10 shards (did not answer), and lost ", NodeStoryOf(1).Details, StringComparison.Ordinal);
+        Assert.StartsWith("It proved 0 of its 10 shards (no answer), and lost ", NodeStoryOf(1).Details, StringComparison.Ordinal);
         Assert.EndsWith("so the ledger excluded it from the committee of epoch 4.", NodeStoryOf(2).Details, StringComparison.Ordinal);
         Assert.EndsWith($"It lost its shards when epoch 4 began, {BecauseOfFailures}", NodeStoryOf(3).Details, StringComparison.Ordinal);
         Assert.Equal($"It lost its shards when this epoch began, {BecauseOfFailures}", NodeStoryOf(4).Details);
@@ -115,7 +115,7 @@ public sealed class EpochStoryTests
     public void A_leaving_node_that_passes_returns_in_the_epoch_that_its_advice_names()
     {
         Fail(epochs: 2);
-        Assert.Equal("Start or repair it. If it passes this epoch's challenge, it gets shards again in epoch 5.", LastView.Advice);
+        Assert.Equal("Repair what made it fail. If it passes this epoch's challenge, it gets shards again in epoch 5.", LastView.Advice);
 
         Pass();
         Assert.Equal(("joining", "Nothing. It is about to get shards again."), (LastView.State, NodeStoryOf(4).Advice));

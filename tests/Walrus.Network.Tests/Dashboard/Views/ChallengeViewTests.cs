@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Views;
+using Walrus.Dashboard.Watching;
 using Walrus.Ledger.Commands;
 using Walrus.Network.Support.Dashboard.Views;
 using Walrus.Support.Ledgers;
@@ -37,7 +38,7 @@ public sealed class ChallengeViewTests
     public void A_node_that_does_not_answer_is_reported_and_loses_its_reward()
     {
         _bench.Hold(0, Node(0), Node(1), Node(2));
-        Assert.Equal("did not answer", ProofOf(3).Reason);
+        Assert.Equal("no answer", ProofOf(3).Reason);
         _bench.End();
         NodeProof silent = ProofOf(3);
         Assert.Equal((0, 10), (silent.Proven, silent.Silent.Length));
@@ -55,7 +56,7 @@ public sealed class ChallengeViewTests
         _bench.Ok(Node(0), _bench.Opening(0));
         _bench.Ok(Node(0), _bench.Answers(Node(0), 0));
         _bench.End();
-        Assert.Equal(("did not answer", 0ul, "paid anyway"), (ProofOf(3).Reason, ProofOf(3).Lost, See(1).Consequence));
+        Assert.Equal(("no answer", 0ul, "paid anyway"), (ProofOf(3).Reason, ProofOf(3).Lost, See(1).Consequence));
     }
 
     [Fact]
@@ -70,12 +71,12 @@ public sealed class ChallengeViewTests
         Assert.Null(ProofOf(3).Reason);
 
         _bench.Ok(Node(1), _bench.Dispute(Node(1), Node(3)));
-        Assert.Equal("all answers refuted", ProofOf(3).Reason);
+        Assert.Equal("answers refuted", ProofOf(3).Reason);
         Assert.Equal(Level.Warning, See(1).Level);
     }
 
     [Theory]
-    [InlineData(0, "answered, but lacked data in all its shards")]
+    [InlineData(0, "lacked data")]
     [InlineData(9, "lacked data in shard ")]
     public void A_damaged_node_that_answered_is_not_called_silent(int proven, string reason)
     {
@@ -90,11 +91,41 @@ public sealed class ChallengeViewTests
     }
 
     [Fact]
+    public void A_node_that_has_missed_the_last_round_has_failed()
+    {
+        _bench.Hold(0, Node(0), Node(1), Node(2));
+        Assert.Equal((Level.Notice, "3 of 4 nodes answered. The others can answer in the next round."), (See(1).Level, See(1).Sentence));
+
+        ChallengeView late = SeeAfterLastRound();
+        Assert.Equal((Level.Warning, "3 of 4 nodes answered. node-3 (no answer) failed."), (late.Level, late.Sentence));
+    }
+
+    [Fact]
+    public void A_challenge_that_too_few_nodes_joined_does_not_blame_the_blobs_or_the_healthy_nodes()
+    {
+        _bench.PauseFor(0);
+        _bench.Ok(Node(0), _bench.Nonce(Node(0), 0));
+        Assert.StartsWith("Too few nodes took part", SeeAfterLastRound().Sentence, StringComparison.Ordinal);
+
+        _bench.End();
+        Assert.StartsWith("Too few nodes took part", See(1).Sentence, StringComparison.Ordinal);
+        Assert.Equal(("took part, but too few others did", "no answer"), (ProofOf(0).Reason, ProofOf(3).Reason));
+        Assert.Equal("too few took part, so it did not count", NodeView.All(_bench.Ledger.Take())[0].Records[0].Result);
+    }
+
+    [Fact]
     public void An_epoch_without_a_challenge_has_no_view() => Assert.Null(ChallengeView.Of(_bench.Ledger.Take(), 7));
 
     private ObjectId Node(int index) => _bench.Ledger.IdOf(index);
 
     private ChallengeView See(uint epoch) => ChallengeView.Of(_bench.Ledger.Take(), epoch)!;
+
+    private ChallengeView SeeAfterLastRound()
+    {
+        NetworkMoment moment = _bench.Ledger.Take();
+        return ChallengeView.Of(
+            moment with { Now = Words.At(moment.Ledger.Schedule!.EndMs), Ledger = moment.Ledger with { Round = null } }, 1)!;
+    }
 
     private NodeProof ProofOf(int node) => See(1).Nodes.Single(proof => proof.Node == Node(node));
 

@@ -12,7 +12,8 @@ public sealed class NetworkHealthTests
 
     [Theory]
     [InlineData(0, Level.Good, "All 10 nodes are up. Reads and writes work.")]
-    [InlineData(3, Level.Good, "3 of 10 nodes are down. Reads and writes work.")]
+    [InlineData(2, Level.Good, "2 of 10 nodes are down. Reads and writes work.")]
+    [InlineData(3, Level.Warning, "3 of 10 nodes are down. Reads and writes work.")]
     [InlineData(4, Level.Warning, "4 of 10 nodes are down. Only reads work.")]
     [InlineData(6, Level.Warning, "6 of 10 nodes are down. Only reads work.")]
     [InlineData(7, Level.Alarm, "7 of 10 nodes are down. Reads and writes fail.")]
@@ -25,7 +26,7 @@ public sealed class NetworkHealthTests
 
     [Theory]
     [InlineData(2, "Your data is safe", "Reads and writes work.")]
-    [InlineData(3, "Redundancy is low", "Reads and writes work.")]
+    [InlineData(3, "Redundancy is low", "Reads and writes work. One more failed node stops writes.")]
     [InlineData(4, "Compact blobs are unavailable until more nodes are up", "Only reads of full blobs work.")]
     [InlineData(7, "Data is unavailable until more nodes are up", "Reads and writes fail.")]
     public void The_summary_describes_the_weakest_stored_encoding(int away, string headline, string sentence)
@@ -33,6 +34,24 @@ public sealed class NetworkHealthTests
         NetworkMoment moment = Ledger.Take([.. Enumerable.Range(0, away)]);
         NetworkHealth health = NetworkHealth.Of(moment with { Ledger = moment.Ledger with { Weakest = EncodingType.Compact } });
         Assert.Equal((headline, $"{away} of 10 nodes are down. {sentence}"), (health.Headline, health.Sentence));
+    }
+
+    [Fact]
+    public void The_headline_warns_when_one_more_failure_stops_writes() =>
+        Assert.Equal("One more failed node stops writes", NetworkHealth.Of(Ledger.Take(0, 1, 2)).Headline);
+
+    [Fact]
+    public void Writes_do_not_work_while_the_ledger_is_stalled() =>
+        Assert.Equal("All 10 nodes are up. Only reads work.", NetworkHealth.Of(Ledger.Take() with { Trouble = "It is stalled." }).Sentence);
+
+    [Fact]
+    public void Nodes_that_are_down_together_raise_one_alert()
+    {
+        Causes causes = new NetworkView(Ledger.Take(0, 1, 2, 3)).Causes;
+
+        Cause cause = Assert.Single(causes.All);
+        Assert.Equal(("4 nodes are down, with 40 shards", "They are node-0, node-1, node-2 and node-3."), (cause.Headline, cause.Details));
+        Assert.DoesNotContain(causes.Notices, static notice => notice.Link.StartsWith("nodes/", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class ProofBookTests
     public void A_failure_outlasts_an_epoch_without_a_challenge_and_ends_with_the_next_proof()
     {
         _bench.Hold(0, Others);
-        Assert.Equal(new FailedProofBody(Epoch: 1, Shards: 10, Unproven: 10, Refuted: 0), Failure);
+        Assert.Equal(new FailedProofBody(Epoch: 1, Shards: 10, Unproven: 10, Refuted: 0, HasAnswered: false), Failure);
         End();
         End();
         Assert.Empty(_bench.Machine.Challenge.Failing);
@@ -45,7 +45,7 @@ public sealed class ProofBookTests
         End();
         _book.NoteRehearsal("node-4", Failure);
         _bench.Hold(0);
-        Assert.Equal(new FailedProofBody(Epoch: 1, Shards: 10, Unproven: 10, Refuted: 10), Failure);
+        Assert.Equal(new FailedProofBody(Epoch: 1, Shards: 10, Unproven: 10, Refuted: 10, HasAnswered: true), Failure);
         Assert.Equal(0, new MemberState("node-4", 10).After(Failure).Held);
 
         End();
@@ -62,7 +62,7 @@ public sealed class ProofBookTests
             _bench.Ok(node, _bench.Dispute(node, _bench.Ledger.IdOf(4)));
         End();
 
-        Assert.Equal(new FailedProofBody(Epoch: 1, Shards: 10, Unproven: 10, Refuted: 10, IsRepaired: false), Failure);
+        Assert.Equal(new FailedProofBody(Epoch: 1, Shards: 10, Unproven: 10, Refuted: 10, IsRepaired: false, HasAnswered: true), Failure);
     }
 
     [Fact]
@@ -93,6 +93,23 @@ public sealed class ProofBookTests
     [Fact]
     public void The_advice_leaves_out_a_name_that_a_shell_would_interpret() =>
         Assert.Equal("`walrus node rehearse NAME`", FailedProofBody.FormatRehearsal("$(id)"));
+
+    [Theory]
+    [InlineData("/srv/walrus/keys", "walrus node add x --keys /srv/walrus/keys")]
+    [InlineData("/it's here", @"walrus node add x --keys '/it'\''s here'")]
+    [InlineData(null, "walrus node add x")]
+    public void The_advice_names_the_key_folder_so_that_it_can_be_pasted(string? folder, string command) =>
+        Assert.Equal(command, new KeyLocation(folder).Fill("walrus node add x --keys DIR"));
+
+    [Fact]
+    public void The_reason_of_a_failure_is_kept_although_the_report_of_its_epoch_lacks_the_answers()
+    {
+        _bench.Hold(0, Others);
+        Assert.Equal("no answer", Failure?.GetCause().Describe());
+        End();
+        Assert.Equal("no answer", Failure?.GetCause().Describe());
+        Assert.Equal("no answer, or lacked data", (Failure! with { HasAnswered = null }).GetCause().Describe());
+    }
 
     private void End()
     {

@@ -25,6 +25,46 @@ public sealed class IncidentTests
     }
 
     [Fact]
+    public void Two_short_outages_keep_their_own_times()
+    {
+        foreach (ulong start in (ulong[])[0, 10])
+        {
+            Observe(start, Begin("node_stopped", "node-1", start));
+            Observe(start + 1);
+        }
+
+        IncidentBody incident = Assert.Single(_log.List());
+        Assert.Equal(9 * Minute, incident.PausedMs);
+        Assert.Equal([("ended", Minute), ("repeated", 10 * Minute)], incident.Stages!.Select(static stage => (stage.Kind, stage.AtMs)));
+        Assert.Equal("node-1 was stopped 2 times between 0 and 11.", IncidentWords.Tell(incident, static ms => $"{ms / Minute}"));
+    }
+
+    [Fact]
+    public void A_record_keeps_its_causes_when_the_node_is_then_only_without_shards()
+    {
+        IncidentStageBody failed = IncidentStageBody.OfFailure(Minute, 1, new ProofCause(10, 10, 10, HasAnswered: true));
+        IncidentStageBody expelled = new(IncidentStageBody.Expelled, 60 * Minute, 4, "It was expelled.");
+        Observe(1, Begin("node_unproven", "node-3", 1) with { Stages = [failed] });
+        Observe(60, Begin("node_idle", "node-3", 1) with { Details = "Why.", Stages = [failed with { AtMs = 20 * Minute }, expelled] });
+        Observe(90, Begin("node_idle", "node-3", 90));
+        Observe(120);
+
+        IncidentBody incident = Assert.Single(_log.List());
+        Assert.Equal([failed, expelled], incident.Stages!);
+        Assert.Equal("node-3 failed its storage proofs, and lost its shards", IncidentWords.Describe(incident));
+        Assert.Equal("Why.", incident.Details);
+    }
+
+    [Fact]
+    public void A_failed_proof_that_has_outlasted_a_stop_keeps_its_own_entry_after_its_end()
+    {
+        IncidentBody stop = Begin("node_stopped", "node-1", 0) with { EndMs = 60 * Minute };
+        IncidentBody proof = Begin("node_unproven", "node-1", 50) with { EndMs = 19 * 60 * Minute };
+
+        Assert.Equal([proof.EndMs, stop.EndMs], IncidentTimeline.Of([Process("a", stop, proof)]).Select(static incident => incident.EndMs));
+    }
+
+    [Fact]
     public void A_problem_that_keeps_returning_does_not_displace_others()
     {
         Observe(0, Begin("spool_full", subject: null, 0));

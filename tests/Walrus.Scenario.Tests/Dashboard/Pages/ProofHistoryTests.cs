@@ -39,7 +39,9 @@ public sealed class ProofHistoryTests : BunitContext
             view is { Health.Level: Level.Warning, Moment: { LastEpoch.Epoch: 2, Incidents: [_, ..] } });
         IRenderedComponent<Overview> overview = Show<Overview>(view);
         Assert.Equal("9 of 12 shards hold their data", overview.Find(".gauge text").TextContent);
-        Assert.Equal("node-3 failed its storage proof in epoch 2", Assert.Single(overview.FindAll(".cause .headline")).TextContent.Trim());
+        Assert.Equal(
+            "node-3 failed its storage proof in epoch 2: answers refuted",
+            Assert.Single(overview.FindAll(".cause .headline")).TextContent.Trim());
         Assert.Contains("node-3 failed,", overview.Find(".last p").TextContent, StringComparison.Ordinal);
         Assert.Matches(@"node-3 has failed its storage proof\s+ongoing", overview.Find(".timeline h3").TextContent);
         IRenderedComponent<Epochs> epochs = Show<Epochs>(view);
@@ -65,6 +67,9 @@ public sealed class ProofHistoryTests : BunitContext
         IncidentBody incident = Assert.Single(log.List(), static it => it.Subject == "node-3");
         Assert.Equal(("node_idle", 1u, 1, Details), (incident.Problem, incident.FirstEpoch, incident.Count, incident.Details));
         Assert.True(incident.IsOngoing());
+        Assert.Equal(
+            [("failed", 1u), ("failed", 2u), ("failed", 3u), ("expelled", 4u)], incident.Stages!.Select(static it => (it.Kind, it.Epoch)));
+        Assert.Matches(@"\d:\d\d: It failed the storage challenge of epoch 2. The other nodes refuted", await RunAsync(network, "history"));
 
         // A process that starts only now has nothing but the ledger to go by.
         Expulsions late = ActivatorUtilities.CreateInstance<Expulsions>(network.Services(0));
@@ -82,7 +87,7 @@ public sealed class ProofHistoryTests : BunitContext
         await network.Nodes[1].StartAsync();
         await network.Nodes[1].HealAsync();
         await network.Gateway.WaitForAsync("the failure shows", static status => status.Has("node_unproven"));
-        Assert.Contains("`walrus node rehearse node-1`", await RunAsync(network, "status"), StringComparison.Ordinal);
+        Assert.Contains("It gave no answer. It is running now. Run `walrus node rehearse node-1`", await RunAsync(network, "status"));
 
         using HttpRequestMessage proxied = new(HttpMethod.Post, "/admin/v1/rehearsals/node-1") { Headers = { { "Via", "1.1 proxy" } } };
         Assert.Equal(HttpStatusCode.Unauthorized, (await network.Gateway.SendAsync(proxied, Test)).StatusCode);

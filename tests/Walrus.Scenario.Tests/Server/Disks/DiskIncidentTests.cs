@@ -70,7 +70,7 @@ public sealed class DiskIncidentTests : IAsyncLifetime
         Assert.Matches(
             @"^disk-2 failed at \d\d:\d\d.*, and was rebuilt at \d\d:\d\d", Assert.Single(EpochStory.Of(view, 1)!.Nodes).Details);
         string printed = (await HostedCommand.RunAsync("history", "1", "--url", $"{_server.Gateway.BaseAddress}")).Out;
-        Assert.Matches(@"(?s)^In epoch 1, 3 nodes passed .*node-1 +failed, no answer.*disk-2 failed, and was rebuilt", printed);
+        Assert.Matches(@"(?s)^In epoch 1, 3 nodes passed .*node-1 +failed, lacked data.*disk-2 failed, and was rebuilt", printed);
     }
 
     [Fact]

@@ -1,4 +1,6 @@
+using System.Text.Json;
 using Microsoft.Data.Sqlite;
+using Walrus.Client.Json;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Founding;
 using Walrus.Network.Support.Server;
@@ -68,6 +70,46 @@ public sealed class ClusterMessageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Writes_that_fail_at_one_gateway_are_known_to_all_and_are_sent_once_with_their_end()
+    {
+        await InjectAsync("refuse-writes");
+        Assert.False(await SendAsync(_younger, HttpMethod.Put, "/v1/blobs", "a blob"));
+
+        await _older.Gateway.WaitForAsync("the other gateway agrees", static status => status.Verdict?.CanWrite == false);
+        await Until("the outage is sent", () => ListTitles() is [_]);
+        await InjectAsync("none");
+        await Until("its end is sent", () => ListTitles() is [_, _]);
+
+        Assert.Equal(
+            ["Writes are failing, because too few nodes can store", "Resolved: Writes failed, because too few nodes could store"],
+            ListTitles());
+        Assert.NotNull((await FindIncidentAsync("no_quorum"))?.EndMs);
+
+        string[] ListTitles() => [.. from message in _receiver.Messages() where message.Problem == "no_quorum" select message.Title];
+
+        async Task InjectAsync(string fault)
+        {
+            foreach (int node in (int[])[0, 1])
+                Assert.True(await SendAsync(_nodes, HttpMethod.Post, $"/dev/v1/nodes/{node}/faults", $$"""{"kind":"{{fault}}"}"""));
+        }
+    }
+
+    [Fact]
+    public async Task The_advised_rehearsal_ends_the_incident_in_every_process()
+    {
+        Assert.True(await SendAsync(_nodes, HttpMethod.Put, "/v1/blobs?epochs=5", "a blob"));
+        await _nodes.Gateway.WaitForAsync("all have the blob", static status => status.Nodes.All(static node => node.Repairs == 0));
+        await _nodes.Gateway.SwitchNodeAsync(3, "stop");
+        Assert.True(await SendAsync(_nodes, HttpMethod.Post, "/dev/v1/clock/advance", """{"epochs":1}"""));
+        await _nodes.Gateway.SwitchNodeAsync(3, "start");
+        await Until("all have the incident", async () => await FindIncidentAsync("node_unproven") is { EndMs: null, Processes.Length: 3 });
+
+        await Until("the rehearsal has ended it", async () =>
+            await SendAsync(_nodes, HttpMethod.Post, "/admin/v1/rehearsals/node-3", "")
+            && await FindIncidentAsync("node_unproven") is not { EndMs: null });
+    }
+
+    [Fact]
     public async Task The_outage_of_the_database_is_sent()
     {
         await using SqliteConnection database = new($"{Membership};Pooling=false");
@@ -87,6 +129,17 @@ public sealed class ClusterMessageTests : IAsyncLifetime
             await command.ExecuteNonQueryAsync();
         }
     }
+
+    private static async Task<bool> SendAsync(HostedServer server, HttpMethod method, string path, string body)
+    {
+        using HttpRequestMessage request = new(method, path) { Content = new StringContent(body) };
+        using HttpResponseMessage response = await server.Gateway.SendAsync(request);
+        return response.IsSuccessStatusCode;
+    }
+
+    private async Task<IncidentBody?> FindIncidentAsync(string problem) => Array.Find(
+        ApiJson.Read<HistoryBody>(JsonElement.Parse(await _older.Gateway.GetTextAsync("/v1/network/history"))).Incidents,
+        incident => incident.Problem == problem);
 
     private async Task<HostedServer> StartAsync(int index, string roles, Uri? url)
     {

@@ -29,14 +29,15 @@ public sealed class ExpelledNodeTests : BunitContext
         string[] add = ["node", "add", "http://node-4.test", "--keys", live.WriteKeys()];
 
         Assert.Equal(
-            "was expelled, because it failed at least two storage challenges in a row. Start or repair it. "
+            "was expelled, because it failed at least two storage challenges in a row. "
+                + "Make sure that it runs, and repair what made it fail. "
                 + "Once the committee of epoch 5 is chosen, run `walrus node add http://node-4.test --keys DIR`.",
             FindIdleness(network));
         (await live.RunAsync(add)).AssertFails(1, "cannot be in the next committee", "Run this again once that committee is chosen");
 
         await PressStartAsync(network);
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
-        Assert.Contains("Start or repair it, and then run `walrus node add ", FindIdleness(network), StringComparison.Ordinal);
+        Assert.Contains("Repair what made it fail. Then run `walrus node add ", FindIdleness(network), StringComparison.Ordinal);
         Assert.Matches(@"is now a candidate again.*\s+It gets 2 of 10 shards .* when epoch 6 begins", (await live.RunAsync(add)).Out);
         Assert.Null(FindIdleness(network));
 

@@ -51,7 +51,8 @@ public sealed class ProblemTests : IAsyncLifetime
         {
             if (stopped > 0)
                 await _network.Nodes[stopped - 1].StopAsync();
-            await Task.WhenAll(gateway.Problems.ProbeAsync(Cancel), node.Problems.ProbeAsync(Cancel));
+            await Task.WhenAll(
+                gateway.Problems.ProbeAsync(skipsGrace: false, Cancel), node.Problems.ProbeAsync(skipsGrace: false, Cancel));
             Assert.Equal(problems, $"{NamesOn(gateway.Board)} | {NamesOn(node.Board)}");
         }
 
@@ -61,7 +62,7 @@ public sealed class ProblemTests : IAsyncLifetime
         Assert.Contains("node-1 at http://node-1.test", cutOff.Reason, StringComparison.Ordinal);
 
         await Task.WhenAll(_network.Nodes.Select(static stopped => stopped.StartAsync()));
-        await gateway.Problems.ProbeAsync(Cancel);
+        await gateway.Problems.ProbeAsync(skipsGrace: false, Cancel);
         Assert.Empty(gateway.Board.Check());
     }
 
@@ -72,7 +73,7 @@ public sealed class ProblemTests : IAsyncLifetime
         WalrusTestNode node = _network.Nodes[0];
         NodeProfile wrong = new(node.Name, "http://node-1.test", default, NodeMetadata.Empty);
         await node.SubmitAsync(new ChangeNodeProfile(node.Id, wrong));
-        await problems.ProbeAsync(Cancel);
+        await problems.ProbeAsync(skipsGrace: false, Cancel);
         Assert.Contains("another node responds at its URL", Assert.Single(registry.Check()).Reason, StringComparison.Ordinal);
     }
 

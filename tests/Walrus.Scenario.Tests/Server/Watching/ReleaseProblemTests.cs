@@ -151,7 +151,7 @@ public sealed class ReleaseProblemTests
         HealthRegistry registry = CreateBoard(services);
         NetworkProblems problems =
             ActivatorUtilities.CreateInstance<NetworkProblems>(services, registry, new LocalNodes([]), new DevelopmentMode(isDevelopment));
-        await problems.ProbeAsync(Cancel);
+        await problems.ProbeAsync(skipsGrace: false, Cancel);
         return registry.Check().FirstOrDefault(static active => active.Problem.Name == "rules_outdated")?.Reason;
     }
 
