@@ -49,9 +49,7 @@ internal static class DashboardApp
     {
         ArgumentNullException.ThrowIfNull(services);
         services.AddParts(process, options);
-        services.AddSingleton(viewer =>
-            ActivatorUtilities.CreateInstance<NetworkTrends.Sampler>(process, viewer.GetRequiredService<NetworkTrends>()));
-        services.AddSingleton<IHostedService>(viewer => process.CreateRunner(viewer.GetRequiredService<NetworkTrends.Sampler>()));
+        services.AddSingleton<IHostedService>(viewer => process.CreateRunner(viewer.GetRequiredService<NetworkTrends>()));
         // Ephemeral keys are enough, because a browser reloads the page after the process restarts.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
         if (options.SignIn is { } signIn)

@@ -55,14 +55,24 @@ public sealed partial class WalrusAccountClient
         if ((await ListProposalsAsync(cancellationToken).ConfigureAwait(false)).All(open => open.Id != proposal))
             throw new WalrusException(WalrusError.NotFound, $"Proposal {proposal} is not open. Voting ends with the epoch of a proposal.");
         List<StakeBody> stakes = await ReadStakesAsync(cancellationToken).ConfigureAwait(false);
+        return await VoteWithAsync(stakes, proposal, support, cancellationToken).ConfigureAwait(false) is [_, ..] voters
+            ? voters.Aggregate(0UL, static (sum, stake) => sum + stake.Principal.Value)
+            : throw new WalrusException(WalrusError.Refused, $"Account {Address} has no active stake that has not voted on this proposal.");
+    }
+
+    /// <summary>Votes with those of the stakes that may vote on a proposal, and returns them. Nothing is sent if there are none.</summary>
+    internal async Task<StakeBody[]> VoteWithAsync(
+        IEnumerable<StakeBody> stakes, ObjectId proposal, bool support, CancellationToken cancellationToken)
+    {
         StakeBody[] voters = [.. stakes.Where(stake => stake.MayVoteOn(proposal))];
-        if (voters is [])
-            throw new WalrusException(WalrusError.Refused, $"Account {Address} has no active stake that has not voted on this proposal.");
         await SubmitAllAsync(voters, AddVote, commandsPerItem: 1, cancellationToken).ConfigureAwait(false);
-        return voters.Aggregate(0UL, static (sum, stake) => sum + stake.Principal.Value);
+        return voters;
 
         void AddVote(TransactionBuilder commands, StakeBody stake) => commands.Add(new VoteWithStake(stake.Id, proposal, support));
     }
+
+    internal Task<List<StakeBody>> ReadStakesAsync(CancellationToken cancellationToken) => _gateway.RequestAsync(
+        limit => _gateway.Ledger.ListStakesAsync(Address, before: null, limit).ToListAsync(limit).AsTask(), cancellationToken);
 
     private async Task CheckStakeAsync(ObjectId node, ulong amount, CancellationToken cancellationToken)
     {
@@ -72,7 +82,4 @@ public sealed partial class WalrusAccountClient
             await _gateway.RequestAsync(limit => ledger.GetWarningsAsync([node], limit), cancellationToken).ConfigureAwait(false);
         Array.ForEach(warnings, _gateway.Warn);
     }
-
-    private Task<List<StakeBody>> ReadStakesAsync(CancellationToken cancellationToken) => _gateway.RequestAsync(
-        limit => _gateway.Ledger.ListStakesAsync(Address, before: null, limit).ToListAsync(limit).AsTask(), cancellationToken);
 }

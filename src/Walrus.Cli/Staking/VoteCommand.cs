@@ -6,10 +6,6 @@ using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
-using Walrus.Ledger.Accounts;
-using Walrus.Ledger.Commands;
-using Walrus.Ledger.Transactions;
-using Command = System.CommandLine.Command;
 
 namespace Walrus.Cli.Staking;
 
@@ -44,19 +40,17 @@ internal static class VoteCommand
                 ?? throw new CommandFailedException(
                     "This proposal is not open. Voting ends with the epoch in which a change was proposed.",
                     "Nothing was spent. `walrus vote` lists the open proposals.");
-            using Ed25519Account account = AccountKey.Load(parsed, wallet);
-            AccountSession session = new(gateway, account, parsed.Frost(maxFee));
-            return await VoteAsync(session, chosen, parsed.Has(inFavor), cancellationToken);
+            using WalrusAccount account = WalrusAccount.Of(AccountKey.Load(parsed, wallet));
+            using WalrusClient walrus = new(gateway.Http, new WalrusClientOptions { Account = account, MaxFee = parsed.Frost(maxFee) });
+            return await VoteAsync(walrus.Account, gateway.Ledger, chosen, parsed.Has(inFavor), cancellationToken);
         });
     }
 
     private static async Task<IReport> VoteAsync(
-        AccountSession session, ProposalBody proposal, bool support, CancellationToken cancellationToken)
+        WalrusAccountClient account, LedgerClient ledger, ProposalBody proposal, bool support, CancellationToken cancellationToken)
     {
-        LedgerClient ledger = session.Gateway.Ledger;
-        List<StakeBody> stakes =
-            await ledger.ListStakesAsync(session.Account.Address, before: null, cancellationToken).ToListAsync(cancellationToken);
-        StakeBody[] voters = [.. stakes.Where(stake => stake.MayVoteOn(proposal.Id))];
+        List<StakeBody> stakes = await account.ReadStakesAsync(cancellationToken);
+        StakeBody[] voters = await account.VoteWithAsync(stakes, proposal.Id, support, cancellationToken);
         if (voters is [])
         {
             throw stakes.Any(static stake => stake.CanVote)
@@ -65,8 +59,6 @@ internal static class VoteCommand
                     "The account has no stake that is active in this epoch.", "`walrus list-staked-wal` shows when its stakes start.");
         }
 
-        foreach (StakeBody[] some in voters.Chunk(TransactionLimits.MaxCommands))
-            await session.SubmitAsync(some.Select(stake => new VoteWithStake(stake.Id, proposal.Id, support)), cancellationToken);
         ulong principal = voters.Aggregate(0UL, static (sum, stake) => sum + stake.Principal.Value);
         ProposalBody? after = (await ledger.GetProposalsAsync(cancellationToken)).Proposals.FirstOrDefault(open => open.Id == proposal.Id);
         FieldReport fields = new FieldReport().Add("proposal", $"{proposal.Id}").Add("support", support)

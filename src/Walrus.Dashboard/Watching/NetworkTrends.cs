@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Identifiers;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
@@ -49,7 +47,7 @@ public sealed record TrendPoint(DateTimeOffset Ended, TimeSpan Length, RequestTo
 }
 
 /// <summary>Records the network's activity for the charts, in memory: the last hour in full, and a day at a lower resolution.</summary>
-internal sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMeterFactory meters) : BackgroundService
+internal sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, IMeterFactory meters) : IJob, IDisposable
 {
     /// <summary>The time between two samples.</summary>
     internal static readonly TimeSpan Step = TimeSpan.FromSeconds(5);
@@ -59,6 +57,13 @@ internal sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, I
 
     private const int MaxPoints = 180;
     private static readonly TimeSpan MaxInterval = TimeSpan.FromMinutes(8);
+
+    private readonly TrafficMeter _traffic = new(meters, clock.Underlying);
+    private long _sampled = clock.Underlying.GetTimestamp();
+
+    public JobOptions Options { get; } = new("dashboard_trends") { MaxBackoffPeriods = 1 };
+
+    public TimeSpan Period => Step;
 
     /// <summary>The points of the last day, oldest first.</summary>
     public ImmutableArray<TrendPoint> Points { get; private set; } = [];
@@ -85,16 +90,23 @@ internal sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, I
             : [.. points.Chunk(2).Select(static pair => pair.Length == 1 ? pair[0] : pair[0].With(pair[1]))];
     }
 
-    /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        using Sampler sampler = new(this, clock, meters);
-        await JobRunner.RunAloneAsync(sampler, replica, clock.Underlying, NullLogger.Instance, stoppingToken);
+        // A busy machine may skip samples. Therefore measure the time since the last sample, and round it to a multiple of the sampling
+        // interval.
+        TimeSpan length = Step * Math.Max(1, Math.Round(clock.Underlying.GetElapsedTime(_sampled) / Step));
+        _sampled = clock.Underlying.GetTimestamp();
+        TrendPoint point = await SampleAsync(length, cancellationToken);
+        Points = Add(Points, point);
+        Recent = [.. Recent.TakeLast((int)(RecentSpan / Step) - 1), point];
+        return StepResult.Done;
     }
 
-    private async Task<TrendPoint> SampleAsync(TrafficMeter traffic, TimeSpan length, CancellationToken cancellationToken)
+    public void Dispose() => _traffic.Dispose();
+
+    private async Task<TrendPoint> SampleAsync(TimeSpan length, CancellationToken cancellationToken)
     {
-        TrafficIncrease requests = traffic.TakeIncrease();
+        TrafficIncrease requests = _traffic.TakeIncrease();
         ulong used = replica.Read(static machine => machine.UsedCapacity);
         TrendPoint point = new(clock.Underlying.GetUtcNow(), length, requests.Reads, requests.Stores, used)
         {
@@ -106,30 +118,5 @@ internal sealed class NetworkTrends(LedgerReplica replica, NetworkClock clock, I
         return Nodes is not null && await Nodes.SampleAsync(cancellationToken) is { } nodes
             ? point with { Nodes = nodes, NodesUp = nodes.Values.Sum(static node => node.Answers) }
             : point;
-    }
-
-    /// <summary>The job that periodically adds a point to the trends.</summary>
-    internal sealed class Sampler(NetworkTrends trends, NetworkClock clock, IMeterFactory meters) : IJob, IDisposable
-    {
-        private readonly TrafficMeter _traffic = new(meters, clock.Underlying);
-        private long _sampled = clock.Underlying.GetTimestamp();
-
-        public JobOptions Options { get; } = new("dashboard_trends") { MaxBackoffPeriods = 1 };
-
-        public TimeSpan Period => Step;
-
-        public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
-        {
-            // A busy machine may skip samples. Therefore measure the time since the last sample, and round it to a multiple of the sampling
-            // interval.
-            TimeSpan length = Step * Math.Max(1, Math.Round(clock.Underlying.GetElapsedTime(_sampled) / Step));
-            _sampled = clock.Underlying.GetTimestamp();
-            TrendPoint point = await trends.SampleAsync(_traffic, length, cancellationToken);
-            trends.Points = Add(trends.Points, point);
-            trends.Recent = [.. trends.Recent.TakeLast((int)(RecentSpan / Step) - 1), point];
-            return StepResult.Done;
-        }
-
-        public void Dispose() => _traffic.Dispose();
     }
 }

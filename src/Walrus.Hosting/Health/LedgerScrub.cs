@@ -16,8 +16,8 @@ namespace Walrus.Hosting.Health;
 /// and the schedule survive a restart. Damage cannot be repaired here: the process reports it and continues with the state that it has.
 /// </summary>
 internal sealed partial class LedgerScrub(
-    ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthRegistry registry, ILoggerFactory logs,
-    ILedgerBookmark? note = null) : IJob
+    ILedgerJournal journal, LedgerReplica replica, ScrubPlan plan, TimeProvider time, HealthRegistry registry,
+    ILogger<LedgerScrub> logger, ILedgerBookmark? note = null) : IJob
 {
     // The format version of the scrub's saved progress. Progress from older releases has no version and is ignored, so an upgrade starts a
     // new scrub. This is intended, because those releases did not detect failed disk flushes.
@@ -30,8 +30,6 @@ internal sealed partial class LedgerScrub(
     private static readonly TimeSpan Pause = TimeSpan.FromDays(1);
     private static readonly TimeSpan PauseWhereNothingIsOrdered = TimeSpan.FromMinutes(1);
 
-    // Operators filter by the released name of this category.
-    private readonly ILogger _logger = logs.CreateLogger("Walrus.Hosting.Process.LedgerScrub");
     private readonly JournalScrub _scrub = new(journal, new ScrubOptions { BytesPerSecond = plan.BytesPerSecond, Time = time });
 
     private readonly ILedgerBookmark _note = note ?? new MemoryLedgerBookmark();
@@ -98,7 +96,7 @@ internal sealed partial class LedgerScrub(
         }
         catch (IOException exception)
         {
-            Log.Interrupted(_logger, exception.Message);
+            Log.Interrupted(logger, exception.Message);
         }
 
         async ValueTask NoteAsync(long position)
@@ -111,7 +109,7 @@ internal sealed partial class LedgerScrub(
 
     private void ReportDamage(string damage)
     {
-        Log.Damaged(_logger, damage);
+        Log.Damaged(logger, damage);
         registry.Report(Problems.JournalDamaged, $"The ledger's journal is damaged: {damage} Restore it before the next start.");
     }
 

@@ -13,7 +13,7 @@ namespace Walrus.Hosting.Silos;
 /// </summary>
 internal sealed partial class DeadSilos(
     IClusterMembershipService membership, IMembershipTable table, ILocalSiloDetails self, HealthRegistry health, TimeProvider time,
-    ILoggerFactory logs) : IJob, IDisposable
+    ILogger<DeadSilos> logger) : IJob, IDisposable
 {
     /// <summary>The number of successors in the address ring that each process monitors, and so the number that may fail at once.</summary>
     private const int Watched = 3;
@@ -22,8 +22,6 @@ internal sealed partial class DeadSilos(
     /// <summary>How long a suspicion remains valid. This is the same duration that Orleans uses.</summary>
     private static readonly TimeSpan SuspicionLife = TimeSpan.FromMinutes(2);
 
-    // Operators filter by the released name of this category.
-    private readonly ILogger _logger = logs.CreateLogger("Walrus.Hosting.DeadSilos");
     private readonly Dictionary<SiloAddress, int> _refusals = [];
     private readonly HashSet<SiloAddress> _fallen = [];
     private readonly Dictionary<SiloAddress, SiloPort> _ports = [];
@@ -77,7 +75,7 @@ internal sealed partial class DeadSilos(
             if (count < RefusalsForDeath || !await IsWitnessedAsync(silo, stop))
                 continue;
             if (_fallen.Add(silo))
-                Log.Fallen(_logger, silo.Endpoint);
+                Log.Fallen(logger, silo.Endpoint);
             await membership.TryKill(silo);
             // If TryKill failed temporarily, it is retried after the next series of refusals.
             _refusals[silo] = 0;
@@ -89,7 +87,7 @@ internal sealed partial class DeadSilos(
         foreach (SiloAddress removed in _silent.Where(silo => membership.CurrentSnapshot.GetSiloStatus(silo) == SiloStatus.Dead))
         {
             if (_fallen.Add(removed))
-                Log.Removed(_logger, removed.Endpoint);
+                Log.Removed(logger, removed.Endpoint);
         }
 
         _silent = silent;

@@ -7,11 +7,9 @@ namespace Walrus.Hosting.Silos;
 /// Grain storage that tolerates failures of its file. A grain whose state cannot be read starts with empty state, and a grain whose state
 /// cannot be written continues. A damaged file is replaced.
 /// </summary>
-internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainStateFile file, ILoggerFactory logs)
+internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainStateFile file, ILogger<DerivedGrainStorage> logger)
     : IGrainStorage, ILifecycleParticipant<ISiloLifecycle>
 {
-    // Operators filter by the released name of this category.
-    private readonly ILogger _logger = logs.CreateLogger("Walrus.Hosting.DerivedGrainStorage");
     private readonly Lock _replacing = new();
     private volatile int _replaced;
     private volatile bool _isUnwritable;
@@ -68,7 +66,7 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
         if (!GrainStateFile.IsDamage(failure))
         {
             if (!_isUnwritable)
-                Log.Unwritable(_logger, failure.GetBaseException().Message);
+                Log.Unwritable(logger, failure.GetBaseException().Message);
             _isUnwritable = true;
             return;
         }
@@ -88,11 +86,11 @@ internal sealed partial class DerivedGrainStorage(IGrainStorage storage, GrainSt
         try
         {
             file.Replace();
-            Log.Replaced(_logger, damage.GetBaseException().Message);
+            Log.Replaced(logger, damage.GetBaseException().Message);
         }
         catch (Exception ex) when (ex is Microsoft.Data.Sqlite.SqliteException or IOException or UnauthorizedAccessException)
         {
-            Log.Unwritable(_logger, ex.Message);
+            Log.Unwritable(logger, ex.Message);
         }
     }
 

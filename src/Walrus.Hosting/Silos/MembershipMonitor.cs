@@ -14,15 +14,13 @@ namespace Walrus.Hosting.Silos;
 /// </summary>
 internal sealed partial class MembershipMonitor(
     IMembershipTable table, ILocalSiloDetails self, IFatalErrorHandler end, LedgerReplica replica, TimeProvider time,
-    ILoggerFactory logs, ILedgerJournal? journal = null) : IJob
+    ILogger<MembershipMonitor> logger, ILedgerJournal? journal = null) : IJob
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     // The ledger writes a block within 30 seconds, and reports the outage itself if it uses the same database.
     private const int FailuresToSay = 7;
 
-    // Operators filter by the released name of this category.
-    private readonly ILogger _logger = logs.CreateLogger("Walrus.Hosting.MembershipMonitor");
     private bool _isMember, _isLogged;
     private int _failures;
 
@@ -36,7 +34,7 @@ internal sealed partial class MembershipMonitor(
         if (await FindTroubleAsync(cancellationToken) is not { } trouble)
         {
             if (_isLogged)
-                Log.Back(_logger);
+                Log.Back(logger);
             (_failures, _isLogged) = (0, false);
             return StepResult.Done;
         }
@@ -44,7 +42,7 @@ internal sealed partial class MembershipMonitor(
         // If the ledger uses the same database, the outage has already been logged.
         if (++_failures >= FailuresToSay && !_isLogged && replica.Trouble is null)
         {
-            Log.Away(_logger, trouble.TrimEnd('.'));
+            Log.Away(logger, trouble.TrimEnd('.'));
             _isLogged = true;
         }
 

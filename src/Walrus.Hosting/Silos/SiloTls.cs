@@ -47,7 +47,7 @@ internal sealed partial class SiloTls(ClusterSecret secret)
     public void AddTo(ISiloBuilder silo)
     {
         silo.Services.AddOptions<Orleans.Configuration.SiloConnectionOptions>()
-            .Configure<ILoggerFactory>((_, logs) => _logger = logs.CreateLogger("Walrus.Hosting.SiloTls"));
+            .Configure<ILogger<SiloTls>>((_, logger) => _logger = logger);
         silo.UseTls(tls => Configure(tls, _key, Accepts));
     }
 

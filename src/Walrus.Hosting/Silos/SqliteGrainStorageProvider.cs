@@ -44,6 +44,6 @@ internal sealed class SqliteGrainStorageProvider : IProviderBuilder<ISiloBuilder
         GrainStateFile file = new(new SqliteConnectionStringBuilder(configurationSection["ConnectionString"]).DataSource);
         builder.Services.AddKeyedSingleton<IGrainStorage>(name, (services, _) => new DerivedGrainStorage(
             new OneWriterGrainStorage(AdoNetGrainStorageFactory.Create(services, name)), file,
-            services.GetRequiredService<ILoggerFactory>()));
+            services.GetRequiredService<ILogger<DerivedGrainStorage>>()));
     }
 }

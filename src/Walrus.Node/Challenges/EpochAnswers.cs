@@ -8,7 +8,6 @@ using Walrus.Ledger;
 using Walrus.Ledger.Challenges;
 using Walrus.Ledger.Networks;
 using Walrus.Node.Healing;
-using Walrus.Node.Shards;
 using Walrus.Runtime.Challenges;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Nodes;
@@ -144,7 +143,7 @@ internal sealed class EpochAnswers(
         if ((FindQuestion(epoch, round) ?? await ReadAsync(epoch, round, shards)) is not var (question, found))
             return null;
         await Parallel.ForEachAsync(shards, async (shard, _) =>
-            await grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard)).AnswerAsync(epoch, round));
+            await grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard)).AnswerAsync(epoch, round));
         ShardResponse[] responses =
             [.. shards.Order().Select(shard => node.Shards.Find(shard)?.FindResponse(epoch, round)).OfType<ShardResponse>()];
         // The epoch ended before all shards had answered.

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Orleans.Concurrency;
 using Orleans.Placement;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
@@ -24,22 +23,13 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Lifecycle;
 
-/// <summary>The part of <see cref="NodeGrain"/> that only its own process calls.</summary>
-[Alias("walrus.own-node"), GrainInterfaceType("walrus.own-node")]
-internal interface IOwnNode : IGrainWithStringKey
-{
-    /// <summary>Works like <see cref="INodeGrain.ConfirmAsync"/>, but returns the confirmation unsigned, for the caller to sign.</summary>
-    [Alias("confirm-unsigned"), ReadOnly]
-    Task<ConfirmationReply> ConfirmUnsignedAsync(BlobId blob, ObjectId? deletableObject);
-}
-
 /// <summary>
 /// A storage node in the committee. It signs confirmations for the data in its shards, and follows the ledger through a
 /// <see cref="NodeFollower"/>. The decision to sign depends only on the replica, the shard table and the store.
 /// </summary>
 [NodePinned, Immovable, KeepAlive]
 [WalrusGrain("node")]
-internal sealed class NodeGrain : Grain, INodeGrain, IOwnNode
+internal sealed class NodeGrain : Grain, INodeGrain
 {
     // Orleans times out a call after this long, and a call that remained open would delay the silo's shutdown.
     private static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(30);

@@ -212,7 +212,7 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
 
     private async ValueTask QueueAsync(BlobId blob, ShardIndex shard)
     {
-        await grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard)).MarkMissingAsync(blob);
+        await grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard)).RecheckAsync(blob);
     }
 
     private async ValueTask<MemoryLease> LeaseAsync(long bytes, CancellationToken cancellationToken)

@@ -16,7 +16,6 @@ using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Node.Healing;
 using Walrus.Node.Http;
-using Walrus.Node.Lifecycle;
 using Walrus.Node.Pending;
 using Walrus.Node.Recovery;
 using Walrus.Node.Shards;
@@ -78,8 +77,6 @@ internal sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcess
     public RedStuffParameters Parameters { get; }
 
     private INodeGrain Grain => field ??= _grains.GetGrain<INodeGrain>(_node.Name);
-
-    private IOwnNode OwnGrain => field ??= _grains.GetGrain<IOwnNode>(_node.Name);
 
     /// <inheritdoc/>
     public async ValueTask<IMemoryOwner<byte>> GetMetadataAsync(BlobId blob, CancellationToken cancellation)
@@ -348,7 +345,7 @@ internal sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcess
     /// </summary>
     private async Task<NodeConfirmation?> ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence)
     {
-        ConfirmationReply reply = await OwnGrain.ConfirmUnsignedAsync(blob, persistence.DeletableObject);
+        ConfirmationReply reply = await Grain.ConfirmUnsignedAsync(blob, persistence.DeletableObject);
         return reply is { Refusal: ConfirmationRefusal.None, Message: { } message }
             ? new NodeConfirmation(message, _node.KeyIn(_replica, ProtocolMessage.ParsePrefix(message).Epoch))
             : null;

@@ -19,7 +19,7 @@ internal sealed partial class ShardRelease(NewOwners owners, IGrainFactory grain
         {
             try
             {
-                hasDeleted |= await grains.GetGrain<IOwnShard>(SliverGrainKey.Of(node.Name, shard)).ReleaseAsync(restored);
+                hasDeleted |= await grains.GetGrain<ISliverGrain>(SliverGrainKey.Of(node.Name, shard)).ReleaseAsync(restored);
             }
             catch (StoreUnwritableException exception)
             {

@@ -1,4 +1,3 @@
-using Orleans.Concurrency;
 using Orleans.Placement;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
@@ -14,26 +13,6 @@ using Walrus.Runtime.Replication.Replica;
 namespace Walrus.Node.Shards;
 
 /// <summary>
-/// The calls that a node makes to its own shards. These calls are always in-process, so they do not have to be compatible with earlier
-/// releases.
-/// </summary>
-[Alias("walrus.own-shard"), GrainInterfaceType("walrus.own-shard")]
-internal interface IOwnShard : IGrainWithStringKey
-{
-    /// <summary>Writes the shard's response to a round into the table, unless it is there already or the epoch is over.</summary>
-    [Alias("answer"), AlwaysInterleave, ResponseTimeout("00:10:00")]
-    Task AnswerAsync(Epoch epoch, byte round);
-
-    /// <summary>
-    /// Deletes a shard that is no longer assigned to the node, unless it is still needed. Returns whether it was deleted. The caller must
-    /// flush the store.
-    /// </summary>
-    /// <param name="restored">The epoch in which the ledger was last restored from a backup, or zero.</param>
-    [Alias("release"), ResponseTimeout("01:00:00")]
-    Task<bool> ReleaseAsync(Epoch restored);
-}
-
-/// <summary>
 /// Manages one shard on one node. The grain queues damaged slivers for healing, and answers storage challenges. It deletes the node's copy
 /// once a new owner has the shard. Its state is a row in the in-memory <see cref="ShardTable"/>. Slivers are read and written without the
 /// grain.
@@ -42,7 +21,7 @@ internal interface IOwnShard : IGrainWithStringKey
 [WalrusGrain("sliver")]
 internal sealed class SliverGrain(
     LocalNodes nodes, LedgerReplica replica, CommitteeDirectory committees, NodeHealers healers, ChallengeMembers challenges)
-    : Grain, ISliverGrain, IOwnShard
+    : Grain, ISliverGrain
 {
     private LocalNode _node = null!;
     private ShardRow _row = null!;
@@ -58,22 +37,11 @@ internal sealed class SliverGrain(
         return Task.CompletedTask;
     }
 
-    public Task<SliverAdmission> AdmitAsync() =>
-        Task.FromResult(_node.Shards.TakesWrites(_shard, committees.Current) ? SliverAdmission.Admitted : SliverAdmission.NotAssigned);
-
-    public Task<ShardReport> ReportAsync() => Task.FromResult(_node.ReportOf(_shard));
-
-    public Task MarkMissingAsync(BlobId blob)
+    public Task RecheckAsync(BlobId blob)
     {
         healers.For(_node).Recheck(_shard, blob);
         return Task.CompletedTask;
     }
-
-    // Calls to MarkMissingAsync, MarkHeldAsync and ForgetAsync can arrive out of order. All three therefore do the same thing: they check
-    // the store and the ledger to see if the blob is missing.
-    public Task MarkHeldAsync(BlobId blob) => MarkMissingAsync(blob);
-
-    public Task ForgetAsync(BlobId blob) => MarkMissingAsync(blob);
 
     public async Task AnswerAsync(Epoch epoch, byte round)
     {
@@ -82,7 +50,7 @@ internal sealed class SliverGrain(
         NodeAnswers found = question.Found.Of(_shard);
         _row.AddResponse(new ShardResponse(epoch, round, found.Shards.SingleOrDefault(), found.Lacking));
         foreach (BlobId blob in found.Missing.Select(static sliver => sliver.Blob).Distinct())
-            await MarkMissingAsync(blob);
+            await RecheckAsync(blob);
     }
 
     public async Task<bool> ReleaseAsync(Epoch restored)

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Auditing;
 using Walrus.Core.Files;
@@ -18,20 +17,20 @@ namespace Walrus.Runtime.Challenges;
 /// </summary>
 internal sealed partial class TranscriptKeeper(
     TranscriptGatherer gatherer, LedgerReplica replica, NetworkClock clock, string folder, ILogger<TranscriptKeeper> logger)
-    : BackgroundService, IWakingJob
+    : IWakingJob, IDisposable
 {
     private readonly TranscriptFiles _files = new(folder);
     private readonly SemaphoreSlim _lock = new(1, 1);
     private ChallengeTranscript? _last;
     private volatile Unsaved? _unsaved;
 
-    JobOptions IJob.Options { get; } = new("challenge_transcripts") { MaxBackoffPeriods = 1, RetriesOnWakeUp = true };
+    public JobOptions Options { get; } = new("challenge_transcripts") { MaxBackoffPeriods = 1, RetriesOnWakeUp = true };
 
-    TimeSpan IJob.Period => TimeSpan.FromSeconds(5);
+    public TimeSpan Period => TimeSpan.FromSeconds(5);
 
-    Task IWakingJob.NextWakeUp() => replica.NextMove();
+    public Task NextWakeUp() => replica.NextMove();
 
-    async Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken)
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         StepResult result = await TryGatherAsync(cancellationToken);
         return _unsaved is { } unsaved ? throw new IOException(unsaved.Cause.Message, unsaved.Cause) : result;
@@ -44,16 +43,7 @@ internal sealed partial class TranscriptKeeper(
         return _files.Open(epoch);
     }
 
-    /// <inheritdoc/>
-    public override void Dispose()
-    {
-        base.Dispose();
-        _lock.Dispose();
-    }
-
-    /// <inheritdoc/>
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        JobRunner.RunAloneAsync(this, replica, clock.Underlying, logger, stoppingToken);
+    public void Dispose() => _lock.Dispose();
 
     /// <summary>Returns the end time of a challenge that has opened a round, if that time is in the future.</summary>
     internal DateTimeOffset? FindNext()

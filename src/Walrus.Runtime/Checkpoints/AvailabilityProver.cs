@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
 using Walrus.Ledger.Availability;
@@ -23,7 +21,7 @@ internal sealed class ProofUnavailableException(string message) : Exception(mess
 /// Creates availability proofs for the head block. Concurrent requests share one checkpoint, and there is a delay between checkpoints, so
 /// the nodes sign at most a few times a second regardless of load.
 /// </summary>
-internal sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock) : BackgroundService, IWakingJob
+internal sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper keeper, NetworkClock clock) : IWakingJob
 {
     private const int Waiting = 1024;
     private const int Together = 256;
@@ -38,7 +36,7 @@ internal sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper
 
     private sealed record Request(BlobId Blob, TaskCompletionSource<(Checkpoint Checkpoint, AvailabilityEvidence Evidence)> Done);
 
-    JobOptions IJob.Options { get; } = new("availability_proofs") { RetriesOnWakeUp = true };
+    public JobOptions Options { get; } = new("availability_proofs") { RetriesOnWakeUp = true };
 
     /// <summary>
     /// Returns a proof for a block at or above the replica's current height. The proof includes the hand-overs starting with the committee
@@ -67,13 +65,9 @@ internal sealed class AvailabilityProver(LedgerReplica replica, CheckpointKeeper
         }
     }
 
-    /// <inheritdoc/>
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        JobRunner.RunAloneAsync(this, replica, clock.Underlying, NullLogger.Instance, stoppingToken);
+    public Task NextWakeUp() => _requests.Reader.WaitToReadAsync().AsTask();
 
-    Task IWakingJob.NextWakeUp() => _requests.Reader.WaitToReadAsync().AsTask();
-
-    async Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken)
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         if (_requests.Reader.Count == 0)
             return StepResult.Done;

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
@@ -19,8 +18,7 @@ namespace Walrus.Runtime.Checkpoints;
 /// </summary>
 internal sealed partial class CheckpointKeeper(
     LedgerReplica replica, LedgerFounding founding, ICheckpointStore store, CheckpointGuard guard,
-    ICheckpointSource source, NetworkClock clock, ILogger<CheckpointKeeper> logger)
-    : BackgroundService, IWakingJob
+    ICheckpointSource source, NetworkClock clock, ILogger<CheckpointKeeper> logger) : IWakingJob
 {
     /// <summary>The interval between checkpoints while new blocks are arriving (ledger format 5).</summary>
     internal static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(900);
@@ -42,9 +40,9 @@ internal sealed partial class CheckpointKeeper(
     /// <summary>Whether the journal differs from the one that the committee signed, or is damaged at the block being compared.</summary>
     public bool HasFailed { get; private set; }
 
-    JobOptions IJob.Options { get; } = new("checkpoints") { MaxBackoffPeriods = 1 };
+    public JobOptions Options { get; } = new("checkpoints") { MaxBackoffPeriods = 1 };
 
-    TimeSpan IJob.Period => Interval;
+    public TimeSpan Period => Interval;
 
     /// <summary>Returns the checkpoint of a header that this process executed, or null if too few nodes sign in time.</summary>
     public async Task<Checkpoint?> CertifyAsync(BlockHeader header)
@@ -82,18 +80,14 @@ internal sealed partial class CheckpointKeeper(
         return await FindHandoverAsync(epoch, cancellation);
     }
 
-    /// <inheritdoc/>
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        JobRunner.RunAloneAsync(this, replica, clock.Underlying, logger, stoppingToken);
-
-    Task IWakingJob.NextWakeUp() => replica.NextMove();
+    public Task NextWakeUp() => replica.NextMove();
 
     // Treat every failure as an outage, because the signatures come from other processes, which can throw any exception.
-    bool IJob.IsOutage(Exception failure) => true;
+    public bool IsOutage(Exception failure) => true;
 
-    bool IJob.IsFatal(Exception failure) => HasFailed;
+    public bool IsFatal(Exception failure) => HasFailed;
 
-    async Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken)
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         if (!_isJournalVerified)
             await RequireSignedJournalAsync(cancellationToken);

@@ -17,6 +17,10 @@ internal interface INodeGrain : IGrainWithStringKey
     [Alias("confirm"), ReadOnly]
     Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject);
 
+    /// <summary>Works like <see cref="ConfirmAsync"/>, but leaves the signing to the caller, which must be in the node's process.</summary>
+    [Alias("confirm-unsigned"), ReadOnly]
+    Task<ConfirmationReply> ConfirmUnsignedAsync(BlobId blob, ObjectId? deletableObject);
+
     /// <summary>
     /// Signs the block at this height, which the node's process executed itself, and returns the BCS-encoded signed message. Returns null
     /// if the block did not arrive in time, or if it is not recent and does not change the epoch.

@@ -6,47 +6,29 @@ namespace Walrus.Runtime.Contracts;
 /// <summary>
 /// Represents one shard at one storage node, and runs on that node's silo. The grain key is <c>node-name/shard</c>
 /// (<see cref="SliverGrainKey"/>). The grain owns the shard's transfer, recovery, challenge answers and deletion. Requests read the shard's
-/// state from the node's memory without calling the grain.
+/// state from the node's memory without calling the grain. Only the node's own process calls it.
 /// </summary>
 [Alias("walrus.sliver"), GrainInterfaceType("walrus.sliver")]
 internal interface ISliverGrain : IGrainWithStringKey
 {
     /// <summary>
-    /// Returns whether this shard currently accepts slivers. Throws <see cref="Walrus.Runtime.Contracts.NodeUnavailableException"/> if no silo hosts the node.
-    /// </summary>
-    [Alias("admit"), ReadOnly]
-    Task<SliverAdmission> AdmitAsync();
-
-    /// <summary>
-    /// Removes a blob from the backlog after its sliver pair was recovered. Slivers that arrive through a write or a shard transfer do not
-    /// need to be reported.
-    /// </summary>
-    [Alias("held")]
-    Task MarkHeldAsync(BlobId blob);
-
-    /// <summary>
-    /// Reports that a certified blob's sliver pair is missing. The shard schedules its recovery, and counts the blob as backlog until then.
+    /// Has the shard look for a blob's sliver pair in the store. If the blob is certified and the pair is missing, the shard schedules its
+    /// recovery, and counts the blob as backlog until then.
     /// </summary>
     [Alias("lacks")]
-    Task MarkMissingAsync(BlobId blob);
+    Task RecheckAsync(BlobId blob);
 
-    /// <summary>Stops tracking a blob that has been removed from the ledger.</summary>
-    [Alias("forget")]
-    Task ForgetAsync(BlobId blob);
+    /// <summary>Writes the shard's response to a round into the table, unless it is there already or the epoch is over.</summary>
+    [Alias("answer"), AlwaysInterleave, ResponseTimeout("00:10:00")]
+    Task AnswerAsync(Epoch epoch, byte round);
 
-    /// <summary>Returns the state of the shard.</summary>
-    [Alias("report"), ReadOnly]
-    Task<ShardReport> ReportAsync();
-}
-
-/// <summary>Indicates whether a shard accepts a write.</summary>
-internal enum SliverAdmission
-{
-    /// <summary>The shard belongs to the node in the current committee.</summary>
-    Admitted,
-
-    /// <summary>The shard is not assigned to the node.</summary>
-    NotAssigned,
+    /// <summary>
+    /// Deletes a shard that is no longer assigned to the node, unless it is still needed. Returns whether it was deleted. The caller must
+    /// flush the store.
+    /// </summary>
+    /// <param name="restored">The epoch in which the ledger was last restored from a backup, or zero.</param>
+    [Alias("release"), ResponseTimeout("01:00:00")]
+    Task<bool> ReleaseAsync(Epoch restored);
 }
 
 /// <summary>The state of a shard.</summary>

@@ -18,7 +18,7 @@ public sealed class CycleTests
 
     [Theory]
     [InlineData("Walrus.S3/Content/BlobNetwork.cs", "BlobWriter")]
-    [InlineData("Walrus.Node/Healing/", "ISliverGrain", "IOwnShard")]
+    [InlineData("Walrus.Node/Healing/", "ISliverGrain")]
     [InlineData("Walrus.Node/Healing/NodeRepair.cs", "NodeHealer", "NodeHealers")]
     public void A_class_does_not_know_its_callers(string path, params string[] callers) => AssertUnused(path, callers);
 

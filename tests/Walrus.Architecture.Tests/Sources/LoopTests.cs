@@ -11,10 +11,6 @@ public sealed class LoopTests
     private static readonly string[] PlacesWithLoops =
         ["src/Walrus.Runtime/Operations/Jobs/JobRunner.cs", "src/Walrus.Runtime/Consensus/", "src/Walrus.Runtime/Replication/"];
 
-    // These jobs are exempt, because their base class is part of the released API and cannot change.
-    private static readonly string[] PublicJobs =
-        ["AvailabilityProver", "CheckpointKeeper", "ClockWatch", "NetworkTrends", "TranscriptKeeper"];
-
     [Fact]
     public void Only_the_job_runner_consensus_and_replication_have_background_services() =>
         Findings.None(
@@ -22,9 +18,6 @@ public sealed class LoopTests
             from path in Repository.ProductSources
             where !PlacesWithLoops.Any(place => path.StartsWith(place, StringComparison.Ordinal))
             from type in SyntaxTrees.Of(path).GetRoot().DescendantNodes().OfType<ClassDeclarationSyntax>()
-            where type.BaseList?.Types[0].Type.GetLastToken().Text == "BackgroundService" && !IsPublicJob(type)
+            where type.BaseList?.Types[0].Type.GetLastToken().Text == "BackgroundService"
             select $"{path}: {type.Identifier}");
-
-    private static bool IsPublicJob(ClassDeclarationSyntax type) =>
-        PublicJobs.Contains(type.Identifier.Text) && type.ToString().Contains("JobRunner.RunAloneAsync(", StringComparison.Ordinal);
 }

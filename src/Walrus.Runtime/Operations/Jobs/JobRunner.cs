@@ -27,16 +27,6 @@ internal sealed partial class JobRunner(IJob job, JobRegistry? registry, HealthR
 
     public string? Failure => _status.Failure;
 
-    /// <summary>
-    /// Runs a job without a job registry. This lets an application host a public job, such as <c>CheckpointKeeper</c>, as an ordinary
-    /// background service.
-    /// </summary>
-    public static async Task RunAloneAsync(IJob job, LedgerReplica replica, TimeProvider time, ILogger logger, CancellationToken stopping)
-    {
-        using JobRunner runner = new(job, registry: null, health: null, time, logger) { Replica = replica };
-        await runner.ExecuteAsync(stopping);
-    }
-
     /// <summary>Runs steps immediately, regardless of the schedule, until no work is left or a step fails.</summary>
     public async Task SettleAsync(CancellationToken cancellationToken)
     {

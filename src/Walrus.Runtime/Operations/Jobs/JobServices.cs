@@ -18,9 +18,7 @@ internal static class JobServices
     {
         services.TryAddSingleton<JobRegistry>();
         services.TryAddSingleton<TJob>();
-        // If the job is a BackgroundService, do not register it as a hosted service. The job would start its own runner in addition to the
-        // one registered below.
-        if (typeof(TJob).IsAssignableTo(typeof(IHostedService)) && !typeof(TJob).IsAssignableTo(typeof(BackgroundService)))
+        if (typeof(TJob).IsAssignableTo(typeof(IHostedService)))
             services.AddSingleton(static provider => (IHostedService)provider.GetRequiredService<TJob>());
         return services.AddSingleton<IHostedService>(static provider => provider.CreateRunner(provider.GetRequiredService<TJob>()));
     }

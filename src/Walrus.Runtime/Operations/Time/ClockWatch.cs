@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
@@ -15,8 +14,7 @@ namespace Walrus.Runtime.Operations.Time;
 /// </summary>
 internal sealed partial class ClockWatch(
     NetworkClock clock, LedgerReplica replica, CommitteeDirectory committees, LocalNodes own,
-    StorageNodeClients clients, ILogger<ClockWatch> logger)
-    : BackgroundService, IJob
+    StorageNodeClients clients, ILogger<ClockWatch> logger) : IJob
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
@@ -35,11 +33,11 @@ internal sealed partial class ClockWatch(
     /// <summary>One sentence that describes a problem with the clock; null if there is none.</summary>
     public string? Trouble { get; private set; }
 
-    JobOptions IJob.Options { get; } = new("clock_watch") { MaxBackoffPeriods = 1 };
+    public JobOptions Options { get; } = new("clock_watch") { MaxBackoffPeriods = 1 };
 
-    TimeSpan IJob.Period => TimeSpan.FromSeconds(1);
+    public TimeSpan Period => TimeSpan.FromSeconds(1);
 
-    async Task<StepResult> IJob.StepAsync(CancellationToken cancellationToken)
+    public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
         foreach (GuardedClock guard in (GuardedClock[])[clock.Machine, clock.Confirmed])
         {
@@ -57,10 +55,6 @@ internal sealed partial class ClockWatch(
         Report();
         return StepResult.Done;
     }
-
-    /// <inheritdoc/>
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        JobRunner.RunAloneAsync(this, replica, clock.Underlying, logger, stoppingToken);
 
     /// <summary>
     /// Returns how far this machine's clock is ahead of most nodes in other processes. Returns zero if at least half of them agree with it,

@@ -66,7 +66,7 @@ public sealed class DeadSilosTests
     {
         IMeterFactory meters = new ServiceCollection().AddMetrics().BuildServiceProvider().GetRequiredService<IMeterFactory>();
         HealthRegistry health = new(TimeProvider.System, meters, NullLogger<HealthRegistry>.Instance);
-        DeadSilos job = new(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLoggerFactory.Instance);
+        DeadSilos job = new(membership, table, new LocalSilo(Silo(1)), health, TimeProvider.System, NullLogger<DeadSilos>.Instance);
         return new JobRunner(job, new JobRegistry(health), health, TimeProvider.System, NullLogger.Instance);
     }
 

@@ -6,7 +6,6 @@ using Walrus.Core.Parameters;
 using Walrus.Ledger.Founding;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Nodes;
-using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.Ordering;
@@ -134,7 +133,7 @@ public sealed class ClockWatchTests : IAsyncDisposable
             for (int second = 0; second < seconds; second++)
             {
                 Machine.Pass(Second);
-                await ((IJob)Watch).StepAsync(Cancel);
+                await Watch.StepAsync(Cancel);
             }
         }
 
@@ -148,7 +147,6 @@ public sealed class ClockWatchTests : IAsyncDisposable
         public async ValueTask DisposeAsync()
         {
             await Sequencer.DisposeAsync();
-            Watch.Dispose();
             Replica.Dispose();
         }
     }

@@ -16,7 +16,7 @@ public sealed class NodePinnedTests(NetworkFixture fixture) : IClassFixture<Netw
         {
             ISliverGrain sliver =
                 fixture.Network.Cluster.Client.GetGrain<ISliverGrain>(SliverGrainKey.Of($"node-{index}", new ShardIndex(index)));
-            await sliver.ReportAsync();
+            await sliver.RecheckAsync(blob: default);
             SiloAddress expected = fixture.Network.Services(index % 4).GetRequiredService<ILocalSiloDetails>().SiloAddress;
             Assert.Equal(expected, await management.GetActivationAddress(sliver));
         }

@@ -53,12 +53,11 @@ public sealed class SliverGrainTests : IAsyncLifetime
     {
         await _network.Nodes[0].StopAsync();
         await _node.Store.DeleteSliverAsync(_sliver, Test);
-        await Shard.MarkMissingAsync(_sliver.Blob);
+        await Shard.RecheckAsync(_sliver.Blob);
         await Shard.AsReference<Orleans.Core.Internal.IGrainManagementExtension>().DeactivateOnIdle();
-        // Stale notifications about the blob must not hide the loss.
-        await Shard.MarkHeldAsync(_sliver.Blob);
-        await Shard.ForgetAsync(_sliver.Blob);
-        Assert.Equal(new ShardReport(_sliver.Shard, ShardStatus.InRecovery, 1), await Shard.ReportAsync());
+        // A second report must neither hide the loss nor count it twice.
+        await Shard.RecheckAsync(_sliver.Blob);
+        Assert.Equal(new ShardReport(_sliver.Shard, ShardStatus.InRecovery, 1), _node.ReportOf(_sliver.Shard));
 
         await _network.Nodes[0].StartAsync();
 
@@ -85,10 +84,10 @@ public sealed class SliverGrainTests : IAsyncLifetime
     [Fact]
     public async Task A_shard_that_the_node_still_owns_is_not_deleted()
     {
-        Assert.False(await Shard.AsReference<IOwnShard>().ReleaseAsync(restored: default));
+        Assert.False(await Shard.ReleaseAsync(restored: default));
 
         Assert.True(_node.Store.ContainsSliver(_sliver));
-        Assert.Equal(SliverAdmission.Admitted, await Shard.AdmitAsync());
+        Assert.True(_node.Shards.TakesWrites(_sliver.Shard, NodeMonitor.Committee(_network)));
     }
 
     private async Task<int> CountActivationsAsync() =>

@@ -2,12 +2,12 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Core.Messages;
 using Walrus.Runtime.Checkpoints;
 using Walrus.Runtime.Checkpoints.Sources;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
-using Walrus.Storage.Snapshots;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
@@ -16,7 +16,7 @@ namespace Walrus.Scenario.Tests.Runtime.Checkpoints;
 /// <summary>One run of a process that follows a network's ledger. Successive runs share a data folder.</summary>
 internal sealed class FollowingProcess : IAsyncDisposable
 {
-    private CheckpointKeeper? _keeper;
+    private JobRunner? _runner;
 
     private FollowingProcess(WalrusNetwork network, MemoryLedgerSnapshots snapshots, ICheckpointStore store)
     {
@@ -39,6 +39,9 @@ internal sealed class FollowingProcess : IAsyncDisposable
 
     public LedgerArchive Archive { get; }
 
+    /// <summary>Completes when the keeper of checkpoints has stopped.</summary>
+    public Task Completion => _runner!.ExecuteTask!;
+
     public CheckpointGuard Guard => new(Store, Replica, Archive);
 
     public static async Task<FollowingProcess> StartAsync(WalrusNetwork network, MemoryLedgerSnapshots snapshots, ICheckpointStore store)
@@ -52,9 +55,10 @@ internal sealed class FollowingProcess : IAsyncDisposable
     /// <summary>Starts collecting checkpoints and hand-overs.</summary>
     public async Task<CheckpointKeeper> KeepAsync(ICheckpointSource source)
     {
-        _keeper = new CheckpointKeeper(Replica, Founding, Store, Guard, source, Clock, NullLogger<CheckpointKeeper>.Instance);
-        await _keeper.StartAsync(default);
-        return _keeper;
+        CheckpointKeeper keeper = new(Replica, Founding, Store, Guard, source, Clock, NullLogger<CheckpointKeeper>.Instance);
+        _runner = new JobRunner(keeper, registry: null, health: null, Clock.Underlying, NullLogger.Instance) { Replica = Replica };
+        await _runner.StartAsync(default);
+        return keeper;
     }
 
     public Task SettleAsync() => Until("no change of epoch is open", () => Replica.Headers.OpenTurns().Count == 0);
@@ -62,10 +66,10 @@ internal sealed class FollowingProcess : IAsyncDisposable
     /// <summary>Stops gracefully and writes a final snapshot, like a real process.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_keeper is not null)
+        if (_runner is not null)
         {
-            await _keeper.StopAsync(default);
-            _keeper.Dispose();
+            await _runner.StopAsync(default);
+            _runner.Dispose();
         }
 
         await Replica.StopAsync(default);

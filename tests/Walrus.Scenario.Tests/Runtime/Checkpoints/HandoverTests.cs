@@ -7,7 +7,6 @@ using Walrus.Runtime.Checkpoints;
 using Walrus.Runtime.Checkpoints.Sources;
 using Walrus.Runtime.Nodes;
 using Walrus.Storage.Checkpoints;
-using Walrus.Storage.Snapshots;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 
@@ -96,7 +95,7 @@ public sealed class HandoverTests
             await FollowingProcess.StartAsync(network, new MemoryLedgerSnapshots(), new MemoryCheckpointStore());
         await follower.Store.PutCheckpointAsync(height: 1, new byte[3]);
         CheckpointKeeper keeper = await follower.KeepAsync(new SilentSource());
-        await Assert.ThrowsAnyAsync<Exception>(() => keeper.ExecuteTask!);
+        await Assert.ThrowsAnyAsync<Exception>(() => follower.Completion);
         Assert.True(keeper.HasFailed);
     }
 

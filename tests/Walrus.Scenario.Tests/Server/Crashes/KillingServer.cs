@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
-using Walrus.Node.Lifecycle;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Replication.Ordering;
 using Walrus.Storage.Journals;
@@ -29,7 +28,7 @@ internal static class KillingServer
     {
         public async Task Invoke(IIncomingGrainCallContext context)
         {
-            bool confirms = context.InterfaceMethod?.Name is nameof(INodeGrain.ConfirmAsync) or nameof(IOwnNode.ConfirmUnsignedAsync);
+            bool confirms = context.InterfaceMethod?.Name is nameof(INodeGrain.ConfirmAsync) or nameof(INodeGrain.ConfirmUnsignedAsync);
             if (confirms)
                 point.Pass(ServerKillPoint.AskedToConfirm);
             await context.Invoke();

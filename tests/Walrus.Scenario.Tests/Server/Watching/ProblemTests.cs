@@ -144,7 +144,7 @@ public sealed class ProblemTests : IAsyncLifetime
 
         HealthRegistry registry = CreateBoard();
         LedgerScrub scrub = new(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLoggerFactory.Instance);
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance);
         await scrub.StepAsync(Cancel);
         Assert.Equal("journal_damaged", NamesOn(registry));
         Assert.Contains(segment, Assert.Single(registry.Check()).Reason, StringComparison.Ordinal);
@@ -165,7 +165,7 @@ public sealed class ProblemTests : IAsyncLifetime
         left = errors;
 
         await new LedgerScrub(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLoggerFactory.Instance)
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance)
             .StepAsync(Cancel);
 
         Assert.Equal(problem, NamesOn(registry));
@@ -188,7 +188,7 @@ public sealed class ProblemTests : IAsyncLifetime
 
         Task StartScrubAsync(int hours) => new LedgerScrub(
             journal, _network.Ledger, new ScrubPlan(1 << 30), new ShiftedClock(TimeSpan.FromHours(hours)), registry,
-            NullLoggerFactory.Instance, note).StepAsync(Cancel);
+            NullLogger<LedgerScrub>.Instance, note).StepAsync(Cancel);
     }
 
     [Fact]
@@ -204,7 +204,7 @@ public sealed class ProblemTests : IAsyncLifetime
         HealthRegistry registry = CreateBoard();
 
         await new LedgerScrub(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLoggerFactory.Instance, note)
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance, note)
             .StepAsync(Cancel);
 
         Assert.Equal("journal_damaged", NamesOn(registry));
