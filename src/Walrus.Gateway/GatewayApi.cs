@@ -21,6 +21,7 @@ using Walrus.Gateway.Payments;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Relaying;
 using Walrus.Gateway.Resuming;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Http.OpenApi;
 using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Notifying;
@@ -36,14 +37,6 @@ namespace Walrus.Gateway;
 /// </summary>
 internal static class GatewayApi
 {
-    /// <summary>Maps the routes using <paramref name="services"/>. The replica must already have read the genesis.</summary>
-    public static IEndpointRouteBuilder MapWalrusGateway(this IEndpointRouteBuilder routes, IServiceProvider services)
-    {
-        ArgumentNullException.ThrowIfNull(routes);
-        routes.MapWalrusGateway(services, CreateReaders(services));
-        return routes;
-    }
-
     /// <summary>Handles requests to the origins of collections and sites, bypassing all routes. Call this before routing.</summary>
     internal static void UseSiteOrigins(this IApplicationBuilder application, GatewayReaders readers, TimeSpan retryAfter) =>
         application.MapWhen(readers.Collections.IsForOrigin, origin => origin
@@ -52,21 +45,23 @@ internal static class GatewayApi
 
     internal static GatewayReaders CreateReaders(IServiceProvider services)
     {
-        GatewayOptions options = services.GetRequiredService<GatewayOptions>();
-        BlobServices blobs = services.GetService<BlobServices>() ?? new BlobServices(services, options);
+        GatewaySettings settings = services.GetRequiredService<GatewaySettings>();
+        BlobServices blobs = services.GetRequiredService<BlobServices>();
         RequestTally reads = new(
             services.GetRequiredService<IMeterFactory>(), "walrus.reads", "{read}", "Requests to read a blob, by result.");
         ReadGuard guard = ActivatorUtilities.CreateInstance<ReadGuard>(services, reads);
         return new GatewayReaders(
-            blobs, guard, ActivatorUtilities.CreateInstance<CollectionEndpoints>(services, blobs, guard, options.Sites));
+            blobs, guard, ActivatorUtilities.CreateInstance<CollectionEndpoints>(services, blobs, guard, settings.Sites));
     }
 
-    internal static void MapWalrusGateway(this IEndpointRouteBuilder routes, IServiceProvider services, GatewayReaders readers)
+    /// <summary>Maps the routes using <paramref name="services"/>. The replica must already have read the genesis.</summary>
+    public static void MapWalrusGateway(this IEndpointRouteBuilder routes, IServiceProvider services, GatewayReaders readers)
     {
-        GatewayOptions options = services.GetRequiredService<GatewayOptions>();
+        GatewaySettings settings = services.GetRequiredService<GatewaySettings>();
+        GatewayParts parts = services.GetRequiredService<GatewayParts>();
         Aggregator aggregator = readers.Blobs.Aggregator;
-        MapStores(routes, services, options, readers.Blobs.Publishers);
-        AggregatorEndpoints.Map(routes, aggregator, services.GetRequiredService<ReadPayments>(), readers.Guard, options.Reading);
+        MapStores(routes, services, parts.SpoolFolder, readers.Blobs.Publishers);
+        AggregatorEndpoints.Map(routes, aggregator, services.GetRequiredService<ReadPayments>(), readers.Guard, settings.Reading);
         readers.Collections.Map(routes);
         new BlockedCollectionEndpoint(readers.Blobs).Map(routes, readers.Guard);
         MapHoldings(routes, services);
@@ -74,13 +69,13 @@ internal static class GatewayApi
         ActivatorUtilities.CreateInstance<ReadProofEndpoint>(services, aggregator, readers.Guard).Map(routes);
         routes.MapLedgerApi(services);
         routes.MapApiPage(GatewayDocument.Create);
-        if (options.Development is { } account)
+        if (parts.Development is { } account)
             ActivatorUtilities.CreateInstance<DevelopmentEndpoints>(services, account).Map(routes);
-        if (options.AdminToken is { } token)
+        if (parts.AdminToken is { } token)
             ActivatorUtilities.CreateInstance<AdminEndpoints>(services, token).Map(routes);
         if (services.GetService<INodeAdministration>() is { } nodes)
-            new RehearsalEndpoint(nodes, options.AdminToken).Map(routes);
-        new NotifyEndpoint(services.GetService<MessageSender>(), options.AdminToken).Map(routes);
+            new RehearsalEndpoint(nodes, parts.AdminToken).Map(routes);
+        new NotifyEndpoint(services.GetService<MessageSender>(), parts.AdminToken).Map(routes);
     }
 
     private static void MapHoldings(IEndpointRouteBuilder routes, IServiceProvider services)
@@ -95,28 +90,29 @@ internal static class GatewayApi
     }
 
     /// <summary>Maps all routes that accept uploads.</summary>
-    private static void MapStores(IEndpointRouteBuilder routes, IServiceProvider services, GatewayOptions options, Publishers publishers)
+    private static void MapStores(IEndpointRouteBuilder routes, IServiceProvider services, string spoolFolder, Publishers publishers)
     {
-        Publisher publisher = publishers.For(options.Account, options.BurnsAfterStore);
+        GatewaySettings settings = services.GetRequiredService<GatewaySettings>();
+        Publisher publisher = publishers.For(services.GetRequiredService<ProcessAccount>().Account, settings.BurnsAfterStore);
         RequestTally tally = new(
             services.GetRequiredService<IMeterFactory>(), "walrus.stores", "{store}", "Requests to store a blob, by result.");
-        StoreRoutes stores = new(tally, services.GetService<ICommitLog>());
+        StoreRoutes stores = new(tally, services.GetRequiredService<ICommitLog>());
         TimeProvider time = services.GetRequiredService<NetworkClock>().Underlying;
         SpoolSpace space = services.GetRequiredService<SpoolSpace>();
-        BodyLimit limit = new(options.MaxBodySize ?? publisher.Parameters.MaxBlobSize, publisher.Parameters);
-        UploadIntake intake = new(limit, space, Limiters.Create(options.Limits.Uploads), options.Limits.UploadSilence, time);
+        BodyLimit limit = new(settings.MaxBodySize ?? publisher.Parameters.MaxBlobSize, publisher.Parameters);
+        UploadIntake intake = new(limit, space, Limiters.Create(settings.Limits.Uploads), settings.Limits.UploadSilence, time);
         TokenSpending spending = ActivatorUtilities.CreateInstance<TokenSpending>(services, time);
-        TokenGate gate = new(options, time, spending) { FindDashboard = services.GetService<FindDashboard>() };
+        TokenGate gate = new(settings, time, spending) { FindDashboard = services.GetService<FindDashboard>() };
         StoreGuard guard = new(services.GetRequiredService<ILogger<PublisherEndpoints>>());
-        string name = GatewayName.Of(options.SpoolFolder);
+        string name = GatewayName.Of(spoolFolder);
         UploadForwarder? others = services.GetService<FindGateway>() is { } find
             ? new UploadForwarder(name, find, intake, services.GetService<TrustGateways>())
             : null;
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(() => others?.Dispose());
-        ResumableUploads uploads = new(Path.Combine(options.SpoolFolder, "uploads"), name, space, time);
+        ResumableUploads uploads = new(Path.Combine(spoolFolder, "uploads"), name, space, time);
         ResumableEndpoints resumable = new(publisher, intake, uploads, guard, gate, others);
         resumable.Map(routes, stores);
-        new PublisherEndpoints(publisher, intake, guard, resumable, new UploadBatches(publisher, options.Limits.BatchWait, time), gate)
+        new PublisherEndpoints(publisher, intake, guard, resumable, new UploadBatches(publisher, settings.Limits.BatchWait, time), gate)
             .Map(routes, stores);
         new RelayEndpoints(publishers.CreateRelay(), intake).Map(routes, stores);
         new KeeperEndpoints(services.GetService<IKeeperService>(), intake, guard).Map(routes);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.MembershipService.SiloMetadata;
@@ -12,7 +13,6 @@ using Walrus.Gateway.Collections;
 using Walrus.Gateway.Development;
 using Walrus.Gateway.Keeper;
 using Walrus.Gateway.Payments;
-using Walrus.Grains;
 using Walrus.Grains.Blobs;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
@@ -32,6 +32,7 @@ using Walrus.Runtime.Checkpoints;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.Runtime.Placement;
+using Walrus.Runtime.Replication;
 using Walrus.S3;
 using Walrus.ServiceDefaults;
 using Walrus.Storage.Spooling;
@@ -43,30 +44,28 @@ internal static class WalrusHostingExtensions
 {
     /// <summary>
     /// Adds the services that every process needs (clock, replica and actors), and the process's storage nodes and gateway. The host must
-    /// be an Orleans silo that announces its nodes with <see cref="UseWalrusNodes"/>.
+    /// be an Orleans silo that announces its nodes with <see cref="UseWalrusRoles"/>.
     /// </summary>
-    public static IHostApplicationBuilder AddWalrus(this IHostApplicationBuilder builder, ProcessParts parts)
+    public static void AddWalrus(this IHostApplicationBuilder builder, ProcessParts parts)
     {
-        ArgumentNullException.ThrowIfNull(builder);
-        ArgumentNullException.ThrowIfNull(parts);
         builder.Services.AddSingleton(parts.Transport);
         builder.Services.AddSingleton<IStorageNodeConnector>(parts.Transport);
         // The health registry logs each problem once. The health checks would log it for every request.
         builder.Logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None);
-        ActorParts actors = parts.ToActorParts();
+        builder.Services.TryAddSingleton<ICommitLog>(new NoCommitLog(isCatalogInPostgres: parts.S3?.Setup.PostgresConnection is not null));
 
         // The parts start from top to bottom, and stop in reverse.
-        builder.Services.AddLedgerActors(actors);
+        builder.Services.AddLedgerActors(parts);
         builder.Services.AddNodeAddresses(parts.Nodes);
-        NodeServices.Register(builder.Services);
+        builder.Services.AddNodes(parts.SpoolFolder);
         builder.Services.AddJob<CheckpointKeeper>().AddJob<AvailabilityProver>();
         ProcessProblems.Register(builder.Services, parts);
         builder.AddWalrusNodes(parts.Nodes, parts.NodeSettings);
         builder.Services.AddRuleJobs(parts);
         builder.Services.AddJournalScrub(parts);
-        BlobServices.Register(builder.Services, parts.Gateway ?? parts.S3?.Setup.Gateway ?? new GatewaySettings());
+        BlobServices.Register(builder.Services, parts.GatewaySettings);
         if (parts.Gateway is { } gateway)
-            builder.AddWalrusGateway(gateway, parts.Account);
+            builder.AddWalrusGateway(gateway, parts.GatewaySettings);
         if (parts.Dashboard is { } dashboard)
         {
             builder.Services.AddListener(services => new DashboardHost(services, dashboard));
@@ -74,7 +73,7 @@ internal static class WalrusHostingExtensions
         }
 
         if (parts.S3 is { } s3)
-            builder.Services.AddS3(s3.Setup);
+            builder.Services.AddS3(s3.Setup, parts.Database);
         if (parts.Keeper is { } keeper)
             builder.Services.AddKeeper(keeper);
 
@@ -82,20 +81,12 @@ internal static class WalrusHostingExtensions
         if (parts.S3 is { Endpoint: not null } listening)
             builder.Services.AddListener(services => new S3Host(services, listening));
         builder.Services.AddOutlook(parts);
-        return builder;
     }
 
     /// <summary>Tells the cluster which storage nodes this silo hosts, so that their grains are placed on it.</summary>
-    public static ISiloBuilder UseWalrusNodes(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes) =>
-        silo.UseWalrusRoles(nodes, gateway: null);
-
-    /// <summary>
-    /// Works like <see cref="UseWalrusNodes"/>, and also announces this process's gateway to the cluster's other gateways, in the format of
-    /// <see cref="ClusterGateways.Describe"/>.
-    /// </summary>
-    internal static ISiloBuilder UseWalrusRoles(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes, string? gateway)
+    /// <param name="gateway">This process's gateway as <see cref="ClusterGateways.Describe"/> formats it, or null to announce none.</param>
+    public static ISiloBuilder UseWalrusRoles(this ISiloBuilder silo, IReadOnlyList<HostedNode> nodes, string? gateway)
     {
-        ArgumentNullException.ThrowIfNull(silo);
         // Activity propagation adds overhead to every call, so it is enabled only if grain calls are traced. Orleans adds it itself when
         // configured to, as Aspire does, and adding it twice would duplicate each span.
         bool tracesCalls = silo.Configuration.HasCollector() && silo.Configuration.TracesAll();
@@ -145,10 +136,10 @@ internal static class WalrusHostingExtensions
 
     private static void AddJournalScrub(this IServiceCollection services, ProcessParts parts)
     {
-        if (parts.Scrub is not { } scrub)
+        if (parts.NodeSettings.Scrub is not { } scrub)
             return;
         services.AddSingleton(provider =>
-            ActivatorUtilities.CreateInstance<LedgerScrub>(provider, scrub, parts.Clock.Underlying, parts.Actors.JournalScrubBookmark));
+            ActivatorUtilities.CreateInstance<LedgerScrub>(provider, scrub, parts.Clock.Underlying, parts.JournalScrubBookmark));
         services.AddJob<LedgerScrub>();
     }
 
@@ -174,21 +165,15 @@ internal static class WalrusHostingExtensions
         builder.Services.AddJob<NodeScrubs>();
     }
 
-    private static void AddWalrusGateway(this IHostApplicationBuilder builder, GatewayParts parts, Ledger.Accounts.Ed25519Account account)
+    private static void AddWalrusGateway(this IHostApplicationBuilder builder, GatewayParts parts, GatewaySettings settings)
     {
-        GatewayOptions options = new(parts)
-        {
-            Account = account,
-            SpoolFolder = parts.SpoolFolder,
-            Development = parts.Development,
-            AdminToken = parts.AdminToken,
-        };
-        builder.Services.AddSingleton(options);
-        builder.Services.AddSingleton(new SpoolSpace(options.SpoolFolder, options.SpoolMemory, options.Limits.SpoolBytes));
+        builder.Services.AddSingleton(parts);
+        // Request bodies may use this much memory in addition to the encoder's.
+        long spoolMemory = Math.Max(settings.EncodeMemory / 8, 1);
+        builder.Services.AddSingleton(new SpoolSpace(parts.SpoolFolder, spoolMemory, settings.Limits.SpoolBytes));
         SharedSpending.AddTo(builder.Services, parts.SharedDatabase, parts.TokenFolder);
         builder.Services.AddReadPayments(parts.Vouchers, parts.Settlement);
-        builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<TranscriptKeeper>(
-            services, parts.ChallengeFolder ?? Path.Combine(parts.SpoolFolder, "challenges")));
+        builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<TranscriptKeeper>(services, parts.ChallengeFolder));
         builder.Services.AddJob<TranscriptKeeper>().AddJob<KeptBlobRenewer>();
         builder.Services.AddSingleton<GatewayDrain>();
         builder.Services.AddSingleton<GatewayHost>();

@@ -47,7 +47,7 @@ internal static class WalrusServer
     private const int ThreadsToSpare = 4;
 
     /// <summary>Runs until SIGTERM or Ctrl-C.</summary>
-    /// <param name="configure">Lets a custom program add its own services to the host.</param>
+    /// <param name="configure">Lets a test add its own services to the host.</param>
     /// <returns>
     /// The exit code: 0 after a requested shutdown, 2 if an option or a file is invalid, or 1 for a failure that a restart may fix.
     /// </returns>
@@ -133,9 +133,8 @@ internal static class WalrusServer
         Task warmHttp = Task.Run(() => WarmUp.HttpAsync(stop));
         Task warmSerializer = warmHttp.ContinueWith(static _ => WarmUp.ActorSerializer(), TaskScheduler.Default);
         await using ServerProcess process = await ServerProcess.OpenAsync(
-            options, TimeProvider.System,
-            () => database.UntilAvailableAsync(DatabaseWait.ListNeeded(options, builder.Configuration), stop.Token),
-            new RecoveryWait(TimeProvider.System, Console.Error).StartAsync, stop.Token);
+            options, TimeProvider.System, Console.Error,
+            () => database.UntilAvailableAsync(DatabaseWait.ListNeeded(options, builder.Configuration), stop.Token), stop.Token);
         options = process.Options;
         foreach (string fault in process.Parts.Faults)
             await Console.Error.WriteLineAsync(fault);
@@ -283,7 +282,7 @@ internal static class WalrusServer
         if (warnings.OfType<string>().ToArray() is [_, ..] texts)
             builder.Services.AddSingleton(new ProcessWarnings(texts));
         builder.AddWalrus(process.Parts);
-        DatabaseWatch.AddIfInCluster(builder.Services, process);
+        DatabaseWatch.AddIfInCluster(builder.Services, options, process.Parts);
         builder.Services.AddIncidentMessages(options);
         ConversionOffer.AddIfDefaultIsBalanced(builder.Services, options);
     }

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Reading;
-using Walrus.Grains;
 using Walrus.Node.Challenges;
 using Walrus.Node.Expiry;
 using Walrus.Node.Healing;
@@ -20,13 +19,14 @@ namespace Walrus.Node;
 internal static class NodeServices
 {
     /// <summary>Adds healing, shard transfers and challenge answers.</summary>
-    public static void Register(IServiceCollection services)
+    /// <param name="spoolFolder">The folder where blobs are spooled while a node rebuilds its slivers.</param>
+    public static void AddNodes(this IServiceCollection services, string spoolFolder)
     {
         services.AddSingleton<SymbolRecovery>();
-        services.AddSingleton(static provider =>
-            ActivatorUtilities.CreateInstance<WholeBlobRebuild>(provider, provider.GetRequiredService<ActorParts>().SpoolFolder));
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<WholeBlobRebuild>(provider, spoolFolder));
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<CompactRecovery>(provider, spoolFolder));
         services.AddSingleton<InconsistencyReporter>();
-        services.AddSingleton(CreateBudget).AddSingleton<CompactRecovery>().AddSingleton<ColumnRebuild>();
+        services.AddSingleton(CreateBudget).AddSingleton<ColumnRebuild>();
         services.AddSingleton(CreateRebuilder);
         services.AddSingleton<NodeHealers>();
         services.AddSingleton<FormerOwners>().AddSingleton<NewOwners>().AddSingleton<ShardRelease>();

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.S3.Access;
@@ -16,6 +17,7 @@ using Walrus.S3.Protocol.Admission;
 using Walrus.S3.Protocol.Endpoints;
 using Walrus.S3.Protocol.Requests;
 using Walrus.S3.Recovery;
+using Walrus.Storage.Postgres.Recovery;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.S3;
@@ -24,7 +26,7 @@ namespace Walrus.S3;
 internal static class S3Services
 {
     /// <summary>Jobs start in the order of their registration, and stop in reverse.</summary>
-    public static void AddS3(this IServiceCollection services, S3Setup setup)
+    public static void AddS3(this IServiceCollection services, S3Setup setup, DatabaseStatus database)
     {
         services.AddSingleton(setup);
         services.AddCatalog(setup);
@@ -39,7 +41,7 @@ internal static class S3Services
         services.AddMonitors();
         services.AddRenewals();
         services.AddMaintenance(setup);
-        services.AddRecovery(setup);
+        services.AddRecovery(setup, database);
         services.AddNotifications();
         services.AddEndpoints();
         services.AddPipeline(setup);
@@ -131,7 +133,7 @@ internal static class S3Services
         services.AddSingleton<RoomMaker>();
         services.AddSingleton<DiskRelief>();
         services.AddSingleton<UnneededBlobs>();
-        services.AddJob<NeedReporter>();
+        services.AddJob<NeedReporter>().AddSingleton<IUnneededBlobs>(static provider => provider.GetRequiredService<NeedReporter>());
     }
 
     private static void AddAudits(this IServiceCollection services)
@@ -182,12 +184,12 @@ internal static class S3Services
             services.AddJob<RootKeyReplacement>();
     }
 
-    private static void AddRecovery(this IServiceCollection services, S3Setup setup)
+    private static void AddRecovery(this IServiceCollection services, S3Setup setup, DatabaseStatus database)
     {
         services.AddSingleton<NameSteps>();
         if (new RecoveredNames(setup.Folder).Exists)
             services.AddJob<NameRecovery>();
-        if (setup.Cluster?.Recovery is not null)
+        if (database.PendingRecovery is not null)
             services.AddJob<CatalogRecovery>();
     }
 

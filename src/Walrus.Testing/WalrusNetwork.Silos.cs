@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
 using Walrus.Client.Ledger;
 using Walrus.Client.Writing;
+using Walrus.Gateway;
 using Walrus.Hosting;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Parts;
@@ -117,7 +118,7 @@ public sealed partial class WalrusNetwork
         // Tests inspect the nodes right after storing a blob, so the gateway waits for all nodes instead of finishing the upload in the
         // background.
         builder.Services.AddSingleton(new BlobUploaderOptions { WaitsForStoppedNodes = false });
-        builder.UseOrleans(orleans => orleans.UseWalrusNodes(nodes));
+        builder.UseOrleans(orleans => orleans.UseWalrusRoles(nodes, gateway: null));
         builder.AddWalrus(new ProcessParts
         {
             Founding = new LedgerFounding(_genesis, _options.Signatures ?? Signatures),
@@ -132,14 +133,14 @@ public sealed partial class WalrusNetwork
             Nodes = nodes,
             TakesDevelopmentControls = true,
             StatesRelease = _options.StatesReleases,
-            Scrub = _options.Scrub,
+            NodeSettings = new() { Scrub = _options.Scrub },
             Account = hasGateway ? _keys.Account(NetworkFounder.GatewayName(number)) : nodes[0].Node.Account,
             S3 = number == 0 ? S3.Parts : null,
+            GatewaySettings = hasGateway ? new() { EncodeMemory = _options.EncodeMemory } : new(),
             Gateway = !hasGateway ? null : new GatewayParts
             {
                 SpoolFolder = Path.Combine(folder, "spool"),
                 ChallengeFolder = Path.Combine(folder, "challenges"),
-                EncodeMemory = _options.EncodeMemory,
                 Vouchers = owner?.Vouchers ?? _vouchers,
                 Settlement = _options.Settlement,
                 Development = _keys.Account(NetworkFounder.DevelopmentAccount),

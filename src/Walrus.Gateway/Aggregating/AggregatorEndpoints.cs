@@ -48,11 +48,11 @@ internal static class AggregatorEndpoints
 }
 
 /// <summary>Limits the number of concurrent reads and converts their exceptions to error responses (HTTP API 2, 4.2).</summary>
-internal sealed partial class ReadGuard(RequestTally reads, GatewayOptions options, ReadPayments payments, ILogger<ReadGuard> logger)
+internal sealed partial class ReadGuard(RequestTally reads, GatewaySettings settings, ReadPayments payments, ILogger<ReadGuard> logger)
 {
     private const int ConcurrentReads = 64;
     private readonly ConcurrencyLimiter _limiter =
-        Limiters.Create(Math.Min(ConcurrentReads, options.Reading.Reads), Math.Max(options.Reading.Reads - ConcurrentReads, 0));
+        Limiters.Create(Math.Min(ConcurrentReads, settings.Reading.Reads), Math.Max(settings.Reading.Reads - ConcurrentReads, 0));
 
     /// <summary>
     /// Creates a handler that converts exceptions from <paramref name="read"/> to error responses. The delegate releases its concurrency

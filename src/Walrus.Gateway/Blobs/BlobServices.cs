@@ -65,7 +65,7 @@ internal sealed class BlobServices
 
     public static void Register(IServiceCollection services, GatewaySettings settings)
     {
-        services.AddSingleton(provider => new BlobServices(provider, settings));
+        services.AddSingleton(settings).AddSingleton<BlobServices>();
         services.AddRenewals();
         if (settings.Reading.Blocklist is not null)
             services.AddSingleton(provider => OpenBlocklist(provider, settings)!).AddJob<BlocklistCheck>();

@@ -16,7 +16,7 @@ namespace Walrus.Gateway.Collections;
 
 /// <summary>Reports which collections and sites exist, where they are served, and who owns their blobs (collections 5).</summary>
 internal sealed class HoldingEndpoints(
-    LedgerReplica replica, NetworkClock clock, GatewayOptions options, UnreadableBlobs probe, ProbeBudget budget)
+    LedgerReplica replica, NetworkClock clock, GatewaySettings settings, UnreadableBlobs probe, ProbeBudget budget)
 {
     private const uint DefaultLimit = 100;
     private const int MaxOwned = 16;
@@ -85,10 +85,10 @@ internal sealed class HoldingEndpoints(
         string text = (string)http.Request.RouteValues["id"]!;
         Bytes32 id = SiteHosts.ParseId(text) ?? throw RefusalException.Malformed("the path does not hold the id of a collection or a site");
         string below = BlobId.TryParse(text, out _) ? $"collections/{text}" : $"sites/{new ObjectId(id)}";
-        Uri? gateway = options.Sites.GatewayUrl;
+        Uri? gateway = settings.Sites.GatewayUrl;
         if (gateway is null && !Uri.TryCreate($"{http.Request.Scheme}://{http.Request.Host}", UriKind.Absolute, out gateway))
             throw RefusalException.Malformed("the request needs a Host header");
-        OriginBody origin = new(options.Sites.FindUrl(gateway, id) ?? $"{gateway.AbsoluteUri.TrimEnd('/')}/v1/{below}/");
+        OriginBody origin = new(settings.Sites.FindUrl(gateway, id) ?? $"{gateway.AbsoluteUri.TrimEnd('/')}/v1/{below}/");
         return _reads.TryAnswerAsync(http, _ => origin);
     }
 
@@ -108,8 +108,8 @@ internal sealed class HoldingEndpoints(
             HoldingBody[] holdings = Array.ConvertAll(blobs, blob => found[blob]);
             return new HoldingsBody(machine.Epoch.Value, keeping.RenewalFee, holdings, machine.IsPriceSpike ? true : null)
             {
-                MaxBodySize = (ulong?)options.MaxBodySize,
-                MaxBlobSize = (ulong?)options.Reading.MaxBlobSize,
+                MaxBodySize = (ulong?)settings.MaxBodySize,
+                MaxBlobSize = (ulong?)settings.Reading.MaxBlobSize,
                 CompactPacks = machine.IsActive(Feature.CompactBlobs) ? true : null,
                 BalancedPacks = machine.IsActive(Feature.BalancedBlobs) ? true : null,
                 Probed = probes && !mayProbe ? false : null,

@@ -5,6 +5,7 @@ using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Ledger;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Operations.Jobs;
 
 namespace Walrus.Gateway.Collections;
@@ -14,14 +15,14 @@ namespace Walrus.Gateway.Collections;
 /// depend on a single operator. Each pass processes the queue one page at a time, ordered by end epoch, and restarts when the epoch
 /// changes. A gateway does not renew blobs that are on its blocklist.
 /// </summary>
-internal sealed class KeptBlobRenewer(IRenewalLedger ledger, RenewalService renewals, GatewayOptions options, Blocklist? blocked = null)
+internal sealed class KeptBlobRenewer(IRenewalLedger ledger, RenewalService renewals, ProcessAccount gateway, Blocklist? blocked = null)
     : IJob
 {
     // Blobs that are waiting or have no funds stay in the queue. After this many pages without a renewal, the pass pauses for one period.
     private const int IdlePagesPerPeriod = 16;
     private const double ShortestPeriodMs = 100, LongestPeriodMs = 5000;
 
-    private readonly RenewalPayer _payer = new("kept blobs", options.Account) { UsesBlobFunds = true };
+    private readonly RenewalPayer _payer = new("kept blobs", gateway.Account) { UsesBlobFunds = true };
     private Pass? _pass;
 
     public JobOptions Options { get; } = new("kept_renewals")

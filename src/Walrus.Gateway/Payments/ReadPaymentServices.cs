@@ -9,7 +9,7 @@ namespace Walrus.Gateway.Payments;
 internal static class ReadPaymentServices
 {
     /// <summary>
-    /// Adds read payments, which are paid to the gateway's account (<see cref="GatewayOptions"/>). Call this before adding the gateway's
+    /// Adds read payments, which are paid to the gateway's account (<see cref="ProcessAccount"/>). Call this before adding the gateway's
     /// listener, so that all reads have finished when the last batch is settled.
     /// </summary>
     public static IServiceCollection AddReadPayments(this IServiceCollection services, IVoucherStore vouchers, SettlementOptions options)
@@ -17,11 +17,11 @@ internal static class ReadPaymentServices
         services.AddSingleton(options);
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ReaderAccounts>(provider, AccountOf(provider), vouchers));
         services.AddSingleton(static provider => ActivatorUtilities.CreateInstance<ReadSettlement>(
-            provider, provider.GetRequiredService<AccountSubmitters>().For(provider.GetRequiredService<GatewayOptions>().Account)));
+            provider, provider.GetRequiredService<AccountSubmitters>().For(provider.GetRequiredService<ProcessAccount>().Account)));
         services.AddJob<ReadSettler>();
         services.AddSingleton(static provider => ActivatorUtilities.CreateInstance<ReadPayments>(provider, AccountOf(provider)));
         return services;
     }
 
-    private static Address AccountOf(IServiceProvider provider) => provider.GetRequiredService<GatewayOptions>().Account.Address;
+    private static Address AccountOf(IServiceProvider provider) => provider.GetRequiredService<ProcessAccount>().Account.Address;
 }

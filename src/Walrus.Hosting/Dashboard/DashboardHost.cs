@@ -97,7 +97,8 @@ internal sealed class DashboardHost(IServiceProvider services, DashboardParts pa
         WebApplicationBuilder builder = SocketListener.CreateBuilder();
         builder.AddListenerDefaults(services).StartNoTraces();
         ProcessHealth.AddTo(builder, services, ListenerRoles.Dashboard);
-        SiteHosts sites = services.GetService<GatewayOptions>()?.Sites ?? SiteHosts.Default;
+        GatewayParts? gateway = services.GetService<GatewayParts>();
+        SiteHosts sites = gateway is null ? SiteHosts.Default : services.GetRequiredService<GatewaySettings>().Sites;
         S3Host? s3 = S3 ?? services.GetService<S3Host>();
         builder.Services.AddWalrusDashboard(services, parts.Options with
         {
@@ -112,7 +113,7 @@ internal sealed class DashboardHost(IServiceProvider services, DashboardParts pa
                 TrustLocal = _tls is null ? null : InternalTls.Pin(_tls.Internal.Fingerprint.Equals),
             },
             IsDevelopment = services.GetRequiredService<DevelopmentMode>().IsOn,
-            DevelopmentAccount = services.GetService<GatewayOptions>()?.Development,
+            DevelopmentAccount = gateway?.Development,
             BasePath = parts.PublicUrl is { } url ? $"{url.AbsolutePath.TrimEnd('/')}/" : "/",
         });
         builder.WebHost.ConfigureKestrel(kestrel =>

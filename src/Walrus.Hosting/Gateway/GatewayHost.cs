@@ -73,7 +73,7 @@ internal sealed class GatewayHost(IServiceProvider services, IGatewayListener li
     {
         LedgerReplica replica = services.GetRequiredService<LedgerReplica>();
         await replica.WaitForPositionAsync(1, cancellationToken);
-        GatewayLimits limits = services.GetRequiredService<GatewayOptions>().Limits;
+        GatewayLimits limits = services.GetRequiredService<GatewaySettings>().Limits;
         WebApplicationBuilder builder = SocketListener.CreateBuilder();
         ProcessHealth.AddTo(builder, services, ListenerRoles.Gateway);
         builder.AddListenerDefaults(services);
@@ -94,7 +94,7 @@ internal sealed class GatewayHost(IServiceProvider services, IGatewayListener li
         _application.MapWalrusGateway(services, readers);
         if (services.GetService<DashboardHost>() is { } dashboard)
             DashboardLink.Map(_application, dashboard);
-        if (services.GetRequiredService<GatewayOptions>().Development is not null)
+        if (services.GetRequiredService<GatewayParts>().Development is not null)
             services.GetService<S3Host>()?.MapDevelopmentRoute(_application);
         await _application.StartAsync(cancellationToken);
     }

@@ -11,7 +11,7 @@ internal static class OpenGateway
     public static string? Describe(ServerOptions options)
     {
         // Without a key, the gateway cannot verify who issued a token. Tokens therefore restrict access only if a key is configured.
-        if (options.Dev || !options.Roles.HasFlag(ServerRoles.Gateway) || options.Tokens?.Key is not null)
+        if (options.Dev || !options.Roles.HasFlag(ServerRoles.Gateway) || options.GatewaySettings.Tokens?.Key is not null)
             return null;
         if (options.GatewaySettings.PaysOnlyForOwner)
             return null;

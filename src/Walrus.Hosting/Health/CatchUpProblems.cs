@@ -4,19 +4,11 @@ using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Health;
 
-/// <summary>
-/// Reports that this process is, or may be, behind the committee. Problems that are derived from the outdated state are suppressed.
-/// </summary>
+/// <summary>Reports that this process is, or may be, behind the committee.</summary>
 internal static class CatchUpProblems
 {
     public static void Watch(HealthRegistry registry, LedgerReplica replica)
     {
-        registry.IsUnknown = problem => problem.Kind.Basis switch
-        {
-            Basis.Ledger => replica.MayBeOutdated,
-            Basis.Committee => replica.IsBehind,
-            _ => false,
-        };
         registry.Watch(Problems.CatchingUp, () => DescribeProgress(replica));
         registry.Watch(
             Problems.LedgerUnconfirmed,

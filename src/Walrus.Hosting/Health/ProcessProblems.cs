@@ -9,7 +9,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Payments;
 using Walrus.Hosting.Parts;
-using Walrus.Hosting.Stores;
 using Walrus.Ledger;
 using Walrus.Node.Lifecycle;
 using Walrus.Runtime.Operations.Health;
@@ -20,7 +19,6 @@ using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.Following;
 using Walrus.Runtime.Replication.Joining;
 using Walrus.Runtime.Replication.Replica;
-using Walrus.Storage.Postgres.Recovery;
 using Walrus.Storage.Spooling;
 
 namespace Walrus.Hosting.Health;
@@ -37,11 +35,11 @@ internal sealed class ProcessProblems(
     public static void Register(IServiceCollection services, ProcessParts parts)
     {
         services.AddSingleton(provider => Identify(parts, provider));
-        services.AddHostedService(provider => ActivatorUtilities.CreateInstance<ProcessProblems>(provider, parts));
+        services.AddHostedService<ProcessProblems>();
         services.AddSingleton<ColumnProblems>().AddJob<NetworkProblems>();
         if (parts.Nodes.Count > 0)
         {
-            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RebuildMonitor>(provider, parts));
+            services.AddSingleton<RebuildMonitor>();
             services.AddJob<UnreadableProblem>().AddJob<NodeProblems>();
             services.AddSingleton(static provider => new LossReport(provider.GetRequiredService<UnreadableProblem>().ListBlobs));
         }
@@ -55,16 +53,14 @@ internal sealed class ProcessProblems(
         ClockWatch clock = services.GetRequiredService<ClockWatch>();
         registry.Report(Problems.NodeNotStarted, parts.Faults.Count > 0 ? string.Join(' ', parts.Faults) : null);
         registry.Report(Problems.S3Off, parts.S3Fault is { } fault ? $"S3 is off, so nothing extends its objects: {fault}." : null);
-        registry.Report(Problems.S3RefillOff, parts.Actors.Spending.TreasuryFault);
-        registry.Report(Problems.LedgerInMemory, parts.Actors.StateObstacle is { } obstacle
+        registry.Report(Problems.S3RefillOff, parts.Spending.TreasuryFault);
+        registry.Report(Problems.LedgerInMemory, parts.StateObstacle is { } obstacle
             ? $"The ledger's state is kept in memory until the next start. {obstacle}"
             : null);
-        if (parts.Actors.State is StateFolder state)
+        if (parts.State is { } state)
             registry.Watch(Problems.LedgerDiskFull, state.FindLackOfSpace);
         services.GetService<RebuildMonitor>()?.ReportTo(registry);
         CatchUpProblems.Watch(registry, replica);
-        if (parts.Journal is GuardedJournal journal)
-            HideConsequencesOfLoss(journal);
         registry.Watch(Problems.UpgradeRequired, () => replica.RequiredUpgrade);
         registry.Watch(Problems.LedgerStalled, () => replica.RequiredUpgrade is null ? replica.Trouble : null);
         registry.Watch(Problems.ClockWrong, () => clock.Trouble);
@@ -102,14 +98,6 @@ internal sealed class ProcessProblems(
             instance as string ?? services.GetRequiredService<ILocalSiloDetails>().Name,
             settings["OTEL_SERVICE_NAME"], settings["OTEL_RESOURCE_ATTRIBUTES"]);
         return new ProcessIdentity(name, [.. from role in roles where role.IsOn select role.Name], accounts, resource);
-    }
-
-    /// <summary>One problem says that the database has gone back, and those that follow from it would give other advice.</summary>
-    private void HideConsequencesOfLoss(GuardedJournal journal)
-    {
-        Func<Problem, bool> isOutdated = registry.IsUnknown;
-        registry.IsUnknown = problem =>
-            isOutdated(problem) || (problem.Kind.IsExplainedByLostDatabase && (journal.Loss is not null || journal.IsPaused));
     }
 
     private void WatchGateway()

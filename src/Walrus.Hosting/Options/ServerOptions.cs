@@ -2,7 +2,6 @@ using System.Net;
 using Microsoft.Extensions.Configuration;
 using Walrus.Dashboard;
 using Walrus.Gateway;
-using Walrus.Gateway.Authentication;
 using Walrus.Gateway.Keeper;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Hardware;
@@ -10,7 +9,6 @@ using Walrus.Hosting.Serving;
 using Walrus.Hosting.Tls;
 using Walrus.Ledger.Founding;
 using Walrus.Node;
-using Walrus.Node.Healing;
 using Walrus.Runtime.Accounts;
 using Walrus.S3;
 
@@ -347,50 +345,8 @@ internal sealed record ServerOptions
     /// </summary>
     internal int? S3Refill { get; init; }
 
-    // The shorthand properties below exist for compatibility. New settings do not need one.
-
-    /// <summary>The bytes per second that each node reads to detect damage. Zero disables scrubbing.</summary>
-    public long ScrubRate
-    {
-        get => NodeSettings.Scrub?.BytesPerSecond ?? 0;
-        init => NodeSettings = NodeSettings with { Scrub = value > 0 ? new ScrubPlan(value) : null };
-    }
-
-    /// <summary>How long storage nodes keep uploads whose blob is not registered yet. Zero disables pending uploads.</summary>
-    public TimeSpan PendingRetention
-    {
-        get => NodeSettings.Pending.Retention;
-        init => NodeSettings = NodeSettings with { Pending = NodeSettings.Pending with { Retention = value } };
-    }
-
-    /// <inheritdoc cref="GatewaySettings.MaxBodySize"/>
-    public long? MaxBodySize { get => GatewaySettings.MaxBodySize; init => GatewaySettings = GatewaySettings with { MaxBodySize = value }; }
-
     /// <summary>The total memory from which budgets are sized, or null to use the process's limit.</summary>
     internal long? Memory { get; init; }
-
-    /// <inheritdoc cref="GatewaySettings.EncodeMemory"/>
-    public long EncodeMemory
-    {
-        get => GatewaySettings.EncodeMemory;
-        init => GatewaySettings = GatewaySettings with { EncodeMemory = value };
-    }
-
-    /// <inheritdoc cref="GatewaySettings.Limits"/>
-    public GatewayLimits GatewayLimits { get => GatewaySettings.Limits; init => GatewaySettings = GatewaySettings with { Limits = value }; }
-
-    /// <inheritdoc cref="GatewaySettings.Reading"/>
-    public ReadingOptions Reading { get => GatewaySettings.Reading; init => GatewaySettings = GatewaySettings with { Reading = value }; }
-
-    /// <inheritdoc cref="GatewaySettings.Tokens"/>
-    public TokenOptions? Tokens { get => GatewaySettings.Tokens; init => GatewaySettings = GatewaySettings with { Tokens = value }; }
-
-    /// <inheritdoc cref="GatewaySettings.BurnsAfterStore"/>
-    public bool BurnsAfterStore
-    {
-        get => GatewaySettings.BurnsAfterStore;
-        init => GatewaySettings = GatewaySettings with { BurnsAfterStore = value };
-    }
 
     /// <summary>Reads and checks the options.</summary>
     /// <exception cref="OptionException">An option is unknown, or its value is invalid.</exception>
@@ -432,7 +388,7 @@ internal sealed record ServerOptions
             throw new OptionException($"--gateway-port {GatewayPort}: that port belongs to storage node {GatewayPort - NodeBasePort}.");
         if (S3Url is { PathAndQuery: not "/" })
             throw new OptionException($"--s3-url {S3Url}: signatures cover the path, so S3 needs a host or a port of its own.");
-        if (PendingRetention > MaxRetention)
+        if (NodeSettings.Pending.Retention > MaxRetention)
             throw new OptionException($"--pending-retention: {MaxRetention.TotalHours:0}h at most, because these uploads stay in memory.");
         if (Drain > MaxDrain)
             throw new OptionException($"--drain: {ValueFormats.ShowDuration(MaxDrain)} at most.");

@@ -31,7 +31,7 @@ internal static class OutlookServices
 
         // Node-only processes in a cluster would just duplicate the gateways' reports.
         bool isOnlyNode = parts is { Gateway: null, Dashboard: null };
-        if (parts is { S3: null, Actors.Keys: { } keys } && !(isOnlyNode && keys.Derives))
+        if (parts is { S3: null, Keys: { } keys } && !(isOnlyNode && keys.Derives))
             services.AddSingleton<IOutlookSource>(provider => ActivatorUtilities.CreateInstance<IdleS3Outlook>(provider, keys));
         services.AddJob<OutlookJob>();
     }

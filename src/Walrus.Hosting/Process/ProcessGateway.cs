@@ -1,3 +1,4 @@
+using Walrus.Gateway;
 using Walrus.Gateway.Keeper;
 using Walrus.Gateway.Payments;
 using Walrus.Hosting.Files;
@@ -25,7 +26,7 @@ internal sealed class ProcessGateway(ServerOptions options, MemberKeys keys)
         return keys.Account(options.Account, joins: !isFounder && (options.ClusterSecret is not null || !Directory.Exists(VoucherFolder)));
     }
 
-    public GatewayParts Open() => new(options.GatewaySettings)
+    public GatewayParts Open() => new()
     {
         Development = options.Dev ? keys.Development() : null,
         SpoolFolder = SpoolFolder,

@@ -2,7 +2,6 @@ using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Files;
 using Walrus.Core.Messages;
-using Walrus.Grains;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Files;
@@ -41,6 +40,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     private readonly ServerOptions _options;
     private readonly KeyRing _keys;
     private readonly ILedgerJournal _journal;
+    private readonly DatabaseStatus _database;
     private readonly Genesis? _given;
     private readonly FollowerStart? _follower;
     private readonly ICheckpointStore _checkpoints;
@@ -51,12 +51,14 @@ internal sealed class ServerProcess : IAsyncDisposable
     private ProcessNodes? _nodes;
     private StateFolder? _state;
     private string? _stateObstacle;
-    private volatile RecoveryRestartException? _restart;
     private ILedgerEventLog _events = new MemoryEventLog();
 
-    private ServerProcess(ServerOptions options, KeyRing keys, ILedgerJournal journal, Genesis? given)
+    private ServerProcess(ServerOptions options, KeyRing keys, Genesis? given, DatabaseStatus database, TimeProvider time)
     {
-        (_options, _keys, _journal, _given) = (options, keys, journal, given);
+        (_options, _keys, _given, _database) = (options, keys, given, database);
+        _journal = new StorageFactory(options).CreateJournal();
+        if (options.KeepsSharedJournal)
+            _journal = new GuardedJournal(_journal, options.PostgresConnection!, database, time);
         _follower = options.Ledger is null ? null : new FollowerStart(options);
         _checkpoints = LedgerData is { } data ? new LocalCheckpointStore(data.Checkpoints) : new MemoryCheckpointStore();
         _dataFolder = options.DataFolder is { } folder ? new FolderInUse(folder) : null;
@@ -66,7 +68,9 @@ internal sealed class ServerProcess : IAsyncDisposable
     public ProcessParts Parts { get; private set; } = null!;
 
     /// <summary>The development account, or null if there is none.</summary>
-    public DevelopmentAccountNote? Development { get; private set; }
+    public DevelopmentAccountNote? Development => Parts.Gateway?.Development is { } account
+        ? new(account.Address, _keys.AccountFile(NetworkFounder.DevelopmentAccount))
+        : null;
 
     /// <summary>The options, including the address and node name that are detected at startup when a cluster secret is used.</summary>
     internal ServerOptions Options => _options;
@@ -85,24 +89,14 @@ internal sealed class ServerProcess : IAsyncDisposable
         _state?.Failure is { } failure ? DeletionWatch.Find(_journal, names: null) ?? (Exception)failure : null;
 
     /// <summary>Why the process has stopped its own host, or null if it has not.</summary>
-    internal Exception? StopCause => StateFailure ?? _restart;
-
-    /// <summary>The last recovery of the cluster's database that this process knew of when it started, or null.</summary>
-    internal RecoveryState? Recovery { get; private set; }
-
-    /// <summary>Makes the server start again once its host has stopped.</summary>
-    internal void RestartForRecovery() => _restart = new RecoveryRestartException();
+    internal Exception? StopCause => StateFailure ?? (_database.MustRestart ? new RecoveryRestartException() : null);
 
     /// <summary>Opens all resources that the options specify.</summary>
+    /// <param name="console">Receives the reasons for which the start waits for the right database.</param>
+    /// <param name="waitForDatabases">Is called before a database is first used.</param>
     /// <exception cref="OptionException">The options do not match the existing data.</exception>
-    public static Task<ServerProcess> OpenAsync(ServerOptions options, TimeProvider time, CancellationToken cancellation) =>
-        OpenAsync(options, time, static () => Task.CompletedTask, new RecoveryWait(time, console: null).StartAsync, cancellation);
-
-    /// <summary>Opens all resources, and calls <paramref name="waitForDatabases"/> before it first uses a database.</summary>
-    /// <param name="decideStart">Compares the process's data with the ledger.</param>
-    internal static async Task<ServerProcess> OpenAsync(
-        ServerOptions options, TimeProvider time, Func<Task> waitForDatabases,
-        Func<ServerOptions, CancellationToken, Task<StartPlan>> decideStart, CancellationToken cancellation)
+    public static async Task<ServerProcess> OpenAsync(
+        ServerOptions options, TimeProvider time, TextWriter console, Func<Task> waitForDatabases, CancellationToken cancellation)
     {
         ContainerFolders.OfProcess?.RequireVolumes(options);
         if (options.DataFolder is { } folder)
@@ -114,7 +108,7 @@ internal sealed class ServerProcess : IAsyncDisposable
             options = ClusterEntry.RecallName(options);
         else
             options = RecallOperator(options);
-        StartPlan start = await decideStart(options, cancellation);
+        StartPlan start = await new RecoveryWait(time, console).StartAsync(options, cancellation);
         KeyRing keys = new(options.KeysFolder, options.Seed);
         Genesis? given = options.GenesisFile is { } file ? await OptionFiles.ReadGenesisAsync(file, cancellation) : null;
         SealedFounding? founding = null;
@@ -124,14 +118,10 @@ internal sealed class ServerProcess : IAsyncDisposable
             (keys, given) = (founding.Keys, founding.Genesis);
         }
 
-        ILedgerJournal journal = new StorageFactory(options).CreateJournal();
-        if (options.KeepsSharedJournal)
-            journal = new GuardedJournal(journal, options.PostgresConnection!, time);
-        ServerProcess process = new(options, keys, journal, given);
+        ServerProcess process = new(options, keys, given, new DatabaseStatus(start.Recovery), time);
         try
         {
-            await process.OpenAsync(time, start, cancellation);
-            process.Parts = process.Parts with { SealedFounding = founding?.Seal() };
+            await process.OpenAsync(time, start, founding, cancellation);
             return process;
         }
         catch
@@ -172,11 +162,10 @@ internal sealed class ServerProcess : IAsyncDisposable
         return options with { NodeName = note.Name, NodePort = url.Port, NodeTls = options.NodeTls ?? url.Scheme == Uri.UriSchemeHttps };
     }
 
-    private async Task OpenAsync(TimeProvider time, StartPlan start, CancellationToken cancellationToken)
+    private async Task OpenAsync(TimeProvider time, StartPlan start, SealedFounding? sealedFounding, CancellationToken cancellationToken)
     {
         if (_options is { Data: { } folder, Journal: not StorageKind.Memory })
             History = folder.History with { LastRestore = start.LastRestore == start.Recovery?.Date ? null : start.LastRestore };
-        Recovery = start.Recovery;
         Genesis genesis = await new GenesisSource(_options, _keys).ResolveAsync(_journal, _given, cancellationToken);
         if (_follower is not null)
             await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);
@@ -203,26 +192,28 @@ internal sealed class ServerProcess : IAsyncDisposable
         {
             Founding = await FoundAsync(genesis, cancellationToken),
             Journal = _journal,
-            Snapshots = LedgerData is null ? null : new LocalLedgerSnapshots(LedgerData.Snapshots),
-            Events = _events,
             Checkpoints = _checkpoints,
             Clock = new NetworkClock(time) { DoubtsLeaps = !_options.Dev },
+            Account = account,
             Transport = _transport,
             Nodes = nodes,
-            Disks = _nodes.Disks,
-            LastCopiedRun = start.LastCopiedRun,
-            Faults = _nodes.Faults,
-            TakesDevelopmentControls = _options.Dev,
             NodeSettings = _options.NodeSettings,
-            Account = account,
+            Disks = _nodes.Disks,
+            Faults = _nodes.Faults,
             Gateway = Has(ServerRoles.Gateway) ? gateway.Open() : null,
             Keeper = gateway.OpenKeeper(),
+            Spending = ProcessSpending.Open(_options, _keys, genesis),
+            Keys = _keys,
+            Database = _database,
+            SealedFounding = sealedFounding?.Seal(),
+            LastCopiedRun = start.LastCopiedRun,
+            TakesDevelopmentControls = _options.Dev,
         };
-        Parts = Parts with { Actors = PlanActors(Parts.Actors, hasNodes: nodes.Count > 0) };
-        if (Parts.Gateway?.Development is { } development)
-            Development = new DevelopmentAccountNote(development.Address, _keys.AccountFile(NetworkFounder.DevelopmentAccount));
+        AddLedgerParts();
         if (Has(ServerRoles.S3))
             OpenS3(gateway.SpoolFolder, members, start);
+        if (Parts.Gateway is not null || Parts.S3 is not null)
+            Parts = Parts with { GatewaySettings = _options.GatewaySettings };
         if (Has(ServerRoles.Dashboard))
             Parts = Parts with { Dashboard = PlanDashboard() };
     }
@@ -249,23 +240,23 @@ internal sealed class ServerProcess : IAsyncDisposable
         _events = new LocalEventLog(data.Events, NetworkId.Of(genesis).Bytes) { MaxBytes = _options.EventLogSize ?? long.MaxValue };
     }
 
-    /// <summary>Adds the parts that depend on the server's options and folders.</summary>
-    private ActorParts PlanActors(ActorParts common, bool hasNodes) => common with
+    /// <summary>Adds the parts with which the process follows the ledger, and keeps its state between starts.</summary>
+    private void AddLedgerParts() => Parts = Parts with
     {
+        Snapshots = LedgerData is null ? null : new LocalLedgerSnapshots(LedgerData.Snapshots),
+        Events = _events,
         State = _state,
         StateObstacle = _stateObstacle,
         JournalScrubBookmark = LedgerData is null
-            ? common.JournalScrubBookmark
+            ? Parts.JournalScrubBookmark
             : new LocalLedgerBookmark(LedgerData.Checkpoints) { FileName = "scrubbed" },
         Following = _follower?.Settings,
         SignedBookmark = new StorageFactory(_options).CreateSignedBookmark(),
         ConfirmedBookmark = new StorageFactory(_options).CreateConfirmedBookmark(),
-        EpochSnapshots = LedgerData is { } data && hasNodes
+        EpochSnapshots = LedgerData is { } data && Parts.Nodes.Count > 0
             ? new(new LocalLedgerSnapshots(data.EpochSnapshots), new LocalLedgerSnapshots(data.SnapshotCertificates))
             : null,
         Consensus = PlanConsensus(),
-        Keys = _keys,
-        Spending = ProcessSpending.Open(_options, _keys, common.Founding.Genesis),
         WakeUpPause = TimeSpan.FromMilliseconds(250),
     };
 
@@ -278,10 +269,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         if (_options.SharesNames)
         {
             ILedgerBookmark mark = new StorageFactory(_options).CreateMarkBookmark();
-            s3?.Setup.Cluster = new S3Cluster(_options.HostName, mark, _options.RecoveryConnection!)
-            {
-                Recovery = start.Recovery is { Phase: RecoveryPhase.Starting } unfinished ? unfinished : null,
-            };
+            s3?.Setup.Cluster = new S3Cluster(_options.HostName, mark, _options.RecoveryConnection!);
         }
 
         S3Obstacle = obstacle?.Reason;

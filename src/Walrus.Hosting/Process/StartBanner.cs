@@ -108,7 +108,7 @@ internal static class StartBanner
     private static void PrintGateway(TextWriter console, ServerOptions options, ServerProcess process, Uri url)
     {
         string gateway = url.GetLeftPart(UriPartial.Authority);
-        string token = options.Tokens is null ? "" : "-H \"Authorization: Bearer $TOKEN\" ";
+        string token = options.GatewaySettings.Tokens is null ? "" : "-H \"Authorization: Bearer $TOKEN\" ";
         console.WriteLine($"publisher, aggregator {gateway}");
         console.WriteLine($"ledger               {gateway}/v1/ledger/info");
         if (process.Parts.Founding.Genesis is { Shards: not ShardsOfPublicNetworks and var shards })

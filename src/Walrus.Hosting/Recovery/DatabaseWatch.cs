@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -6,7 +5,7 @@ using Walrus.Client.Health;
 using Walrus.Core.Bcs;
 using Walrus.Core.Files;
 using Walrus.Hosting.Options;
-using Walrus.Hosting.Process;
+using Walrus.Hosting.Parts;
 using Walrus.Hosting.Silos;
 using Walrus.Hosting.Start;
 using Walrus.Hosting.Stores;
@@ -14,6 +13,7 @@ using Walrus.Ledger.Blocks;
 using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.History;
 using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.S3;
 using Walrus.S3.Catalog;
@@ -29,13 +29,12 @@ namespace Walrus.Hosting.Recovery;
 /// </summary>
 internal sealed class DatabaseWatch : IJob, IDisposable
 {
-    private const string Subject = "ledger";
-
     // The first attempts may get connections to a database that has since been replaced.
     private const int AttemptsToCheck = 3;
 
     private readonly ServerOptions _options;
-    private readonly ServerProcess _process;
+    private readonly ProcessParts _parts;
+    private readonly DatabaseStatus _status;
     private readonly IServiceProvider _services;
     private readonly HealthRegistry _health;
     private readonly GuardedJournal? _journal;
@@ -43,20 +42,17 @@ internal sealed class DatabaseWatch : IJob, IDisposable
     private readonly RecoveryBoard _board;
     private readonly RecoveryParticipant _participant;
     private readonly ILedgerBookmark _followed;
-    private volatile bool _isPaused, _isCalled;
+    private volatile bool _isCalled;
     private BlockHeader? _savedBlock;
     private string? _savedCommittee;
 
-    public DatabaseWatch(ServerProcess process, HealthRegistry health, Witnesses witnesses, IServiceProvider services)
+    public DatabaseWatch(ServerOptions options, ProcessParts parts, DatabaseStatus status, HealthRegistry health, IServiceProvider services)
     {
-        (_process, _options, _health, _services) = (process, process.Options, health, services);
-        (_journal, _names) = (process.Parts.Journal as GuardedJournal, services.GetService<CommitGuard>());
-        _board = new RecoveryBoard(_options.RecoveryConnection!, process.Parts.Clock.Underlying);
-        _participant = new RecoveryParticipant(_options, _board);
-        _followed = new StorageFactory(_options).CreateFollowedBookmark();
-        process.Parts.S3?.Setup.Cluster?.IsLedgerInDoubt = () => _isPaused || _journal?.Loss is not null;
-        if (_journal is { } journal)
-            ShareNewestRecord(journal, witnesses);
+        (_options, _parts, _status, _health, _services) = (options, parts, status, health, services);
+        (_journal, _names) = (parts.Journal as GuardedJournal, services.GetService<CommitGuard>());
+        _board = new RecoveryBoard(options.RecoveryConnection!, parts.Clock.Underlying);
+        _participant = new RecoveryParticipant(options, _board);
+        _followed = new StorageFactory(options).CreateFollowedBookmark();
         health.Watch(Problems.DatabaseWentBack, Explain);
     }
 
@@ -64,13 +60,13 @@ internal sealed class DatabaseWatch : IJob, IDisposable
 
     public TimeSpan Period => TimeSpan.FromSeconds(_isCalled ? 0.5 : 2);
 
-    private string? Loss => string.Join(' ', new[] { _journal?.Loss, _names?.Loss }.OfType<string>()) is [_, ..] loss ? loss : null;
-
-    public static void AddIfInCluster(IServiceCollection services, ServerProcess process)
+    public static void AddIfInCluster(IServiceCollection services, ServerOptions options, ProcessParts parts)
     {
-        if (process.Options.RecoveryConnection is null)
+        if (options.RecoveryConnection is null)
             return;
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DatabaseWatch>(provider, process));
+        if (parts.Journal is GuardedJournal journal)
+            services.AddSingleton<IJournalWitnesses>(provider => new JournalWitnesses(journal, provider.GetRequiredService<Witnesses>()));
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<DatabaseWatch>(provider, options));
         services.AddJob<DatabaseWatch>();
     }
 
@@ -83,21 +79,13 @@ internal sealed class DatabaseWatch : IJob, IDisposable
 
     public void Dispose() => _board.Dispose();
 
-    private static void ShareNewestRecord(GuardedJournal journal, Witnesses witnesses)
-    {
-        witnesses.Offer(Subject, _ => Task.FromResult(journal.FindNewest() is { } newest ? JsonSerializer.Serialize(newest) : null));
-        journal.AskOthersAsync = () => witnesses.AskAsync(Subject, own: "", Hear);
-
-        void Hear(string json) => journal.Expect(JsonSerializer.Deserialize<RecordDigest>(json)!);
-    }
-
     private string? Explain()
     {
-        if (_isPaused)
+        if (_status.IsPaused)
             return RecoveryWait.Unfinished;
-        if (_services.GetService<CatalogRecovery>()?.Failure is { } failure)
+        if (_status.RecoveryFailure is { } failure)
             return $"S3 cannot recover its names yet. {failure}";
-        return Loss is { } loss ? $"{loss} Put the right database back. If it is lost, run `walrus cluster recover`." : null;
+        return _status.Loss is { } loss ? $"{loss} Put the right database back. If it is lost, run `walrus cluster recover`." : null;
     }
 
     private async Task FollowDatabaseAsync(CancellationToken cancellationToken)
@@ -105,7 +93,7 @@ internal sealed class DatabaseWatch : IJob, IDisposable
         try
         {
             (RecoveryState? state, HostCall? call) = await _board.ReadAsync(cancellationToken);
-            _isCalled = (call is not null && _participant.IsDue(call)) || state is { HoldsProcesses: true } || Loss is not null;
+            _isCalled = (call is not null && _participant.IsDue(call)) || state is { HoldsProcesses: true } || _status.Loss is not null;
             if (state is not null && _names is not null)
                 await AmendReportAsync(state, _names, cancellationToken);
             if (!await FollowRecoveryAsync(state, cancellationToken))
@@ -134,7 +122,7 @@ internal sealed class DatabaseWatch : IJob, IDisposable
         RecoveryOutcome report = state.Report with
         {
             Names = names with { Lost = lost.With(names.Lost), Accounted = accounted.Merge(own).ToJson() },
-            Amended = _process.Parts.Clock.Underlying.GetUtcNow(),
+            Amended = _parts.Clock.Underlying.GetUtcNow(),
         };
         await _board.ReplaceAsync(state, state with { Report = report }, cancellationToken);
     }
@@ -142,11 +130,10 @@ internal sealed class DatabaseWatch : IJob, IDisposable
     /// <summary>Returns false if the process must start again.</summary>
     private async Task<bool> FollowRecoveryAsync(RecoveryState? state, CancellationToken cancellationToken)
     {
-        bool isNew = state is not null && !(state.Date <= _process.Recovery?.Date);
-        _isPaused = isNew;
-        if (_journal is not null)
-            await _journal.SetPausedAsync(isNew);
-        if (isNew && state!.Phase != RecoveryPhase.Copying)
+        _status.Follow(state);
+        if (_status.IsPaused && _journal is not null)
+            await _journal.ReleaseWriterAsync();
+        if (_status.IsPaused && state!.Phase != RecoveryPhase.Copying)
         {
             await RestartAsync(cancellationToken);
             return false;
@@ -168,24 +155,23 @@ internal sealed class DatabaseWatch : IJob, IDisposable
             OrleansPostgresSchema.Apply(database);
         IMembershipTable members = _services.GetRequiredService<IMembershipTable>();
         await members.InitializeMembershipTableAsync(tryInitTableVersion: true, cancellationToken);
-        _process.RestartForRecovery();
+        _status.MustRestart = true;
         _services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
     }
 
     private async Task<ParticipantState> DescribeAsync(CancellationToken cancellationToken)
     {
-        (CommitMark? stored, string? doubt) = _names is not null && !_isPaused ? await CheckNamesAsync(cancellationToken) : default;
-        CatalogRecovery? recovery = _services.GetService<CatalogRecovery>();
-        bool isRecovering = _process.Parts.S3?.Setup.Cluster?.Recovery is not null;
-        string? outdated = _names is null || isRecovering ? null : _health.FindReason(Problems.S3DatabaseOutdated);
-        return new ParticipantState(IsRunning: true, Loss ?? outdated)
+        (CommitMark? stored, string? doubt) =
+            _names is not null && !_status.IsPaused ? await CheckNamesAsync(cancellationToken) : default;
+        string? outdated = _names is null || _status.PendingRecovery is not null ? null : _health.FindReason(Problems.S3DatabaseOutdated);
+        return new ParticipantState(IsRunning: true, _status.Loss ?? outdated)
         {
-            Failure = recovery?.Failure,
+            Failure = _status.RecoveryFailure,
             Doubt = doubt,
             Tail = _journal?.Recent.ListTail() ?? [],
             Mark = _names is null ? null : await _names.GetMarkAsync(),
             StoredMark = stored,
-            Founding = _process.Parts.SealedFounding,
+            Founding = _parts.SealedFounding,
         };
     }
 

@@ -33,7 +33,7 @@ internal static class RecoveryServices
             return;
 
         RecoveryDisks disks = new(options, parts.Disks);
-        services.AddSingleton(disks).AddSingleton(new RecoveryLimits(parts.Scrub));
+        services.AddSingleton(disks).AddSingleton(new RecoveryLimits(parts.NodeSettings.Scrub));
         if (options is { IsCluster: false, Disks: not null })
         {
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<KeyShares>(provider, options)).AddJob<KeyShares>();

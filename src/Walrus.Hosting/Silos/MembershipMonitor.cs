@@ -14,7 +14,7 @@ namespace Walrus.Hosting.Silos;
 /// </summary>
 internal sealed partial class MembershipMonitor(
     IMembershipTable table, ILocalSiloDetails self, IFatalErrorHandler end, LedgerReplica replica, TimeProvider time,
-    ILogger<MembershipMonitor> logger, ILedgerJournal? journal = null) : IJob
+    ILogger<MembershipMonitor> logger, ILedgerJournal journal, DatabaseStatus database) : IJob
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
@@ -78,7 +78,7 @@ internal sealed partial class MembershipMonitor(
         if (journal is not GuardedJournal guarded)
             return false;
         await guarded.CheckAsync(stop);
-        return guarded.Loss is not null || guarded.IsPaused;
+        return database.IsLedgerInDoubt;
     }
 
     private static partial class Log

@@ -35,19 +35,12 @@ internal static class OrleansDefaults
     /// </summary>
     /// <param name="configuration">The host's configuration. Sections that are not empty are left unchanged.</param>
     /// <param name="dataFolder">The folder for the file, or null to keep everything in memory.</param>
+    /// <param name="warn">Receives a warning when a damaged file is replaced, or a file cannot be written.</param>
     /// <exception cref="GrainStateFormatException">A database that the configuration names cannot be used.</exception>
     /// <exception cref="OptionException">A section selects a database but has no connection string.</exception>
     /// <exception cref="IOException">The database cannot be reached.</exception>
-    public static void Apply(IConfigurationManager configuration, string? dataFolder) => Apply(configuration, dataFolder, static _ => { });
-
-    /// <summary>Adds the default settings, prepares the SQLite file if it is used, and reports warnings to a callback.</summary>
-    /// <param name="configuration">The host's configuration. Sections that are not empty are left unchanged.</param>
-    /// <param name="dataFolder">The folder for the file, or null to keep everything in memory.</param>
-    /// <param name="warn">Receives a warning when a damaged file is replaced, or a file cannot be written.</param>
-    public static void Apply(IConfigurationManager configuration, string? dataFolder, Action<string> warn)
+    public static void Apply(IConfigurationManager configuration, string? dataFolder, Action<string>? warn = null)
     {
-        ArgumentNullException.ThrowIfNull(configuration);
-        ArgumentNullException.ThrowIfNull(warn);
         SqliteGrainStorageProvider.AcceptShortName(configuration);
         PreparePostgres(configuration);
         SqliteDatabases.Prepare(configuration, new[] { Clustering, GrainStorage, Reminders }.Select(configuration.GetSection), section =>
@@ -56,7 +49,7 @@ internal static class OrleansDefaults
         if (missing.Length == 0)
             return;
         string? file = dataFolder is null ? null : new DataFolder(dataFolder).GrainState;
-        if (file is not null && !new GrainStateFile(file).TryPrepare(warn))
+        if (file is not null && !new GrainStateFile(file).TryPrepare(warn ?? (static _ => { })))
             file = null;
         configuration.AddInMemoryCollection(
             from section in missing

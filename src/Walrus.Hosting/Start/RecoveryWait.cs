@@ -9,8 +9,7 @@ namespace Walrus.Hosting.Start;
 /// Makes a starting host of a cluster wait while its database is empty, older or being recovered. It must not exit, because
 /// <c>walrus cluster recover</c> needs its copy of the ledger. It goes on by itself when the database is right.
 /// </summary>
-/// <param name="console">Null for a program that opens the server itself, whose start is refused instead.</param>
-internal sealed class RecoveryWait(TimeProvider time, TextWriter? console)
+internal sealed class RecoveryWait(TimeProvider time, TextWriter console)
 {
     public const string Unfinished =
         "The cluster's database is being recovered. If `walrus cluster recover` was interrupted, run it again.";
@@ -40,7 +39,7 @@ internal sealed class RecoveryWait(TimeProvider time, TextWriter? console)
             }
 
             StartPlan? plan = state is { HoldsProcesses: true } ? null : await StartSteps.TryRunAsync(options, time, cancellationToken);
-            if (plan?.Refusal is { } refusal && (plan.LostByDatabase is null || console is null))
+            if (plan?.Refusal is { } refusal && plan.LostByDatabase is null)
                 throw new OptionException(refusal);
             string? loss = plan?.LostByDatabase;
             await (loss is null ? signal.LowerAsync() : signal.RaiseAsync(cancellationToken));
@@ -67,6 +66,6 @@ internal sealed class RecoveryWait(TimeProvider time, TextWriter? console)
         if (line == _printed.Line && time.GetElapsedTime(_printed.At) < Reminder)
             return;
         _printed = (line, time.GetTimestamp());
-        await (console ?? throw new OptionException(line)).WriteLineAsync(line.Visible());
+        await console.WriteLineAsync(line.Visible());
     }
 }

@@ -24,9 +24,12 @@ internal sealed record LedgerFounding(Genesis Genesis, IAggregateVerifier Signat
 
     /// <summary>Takes the journal's lock and makes sure that its first record is this genesis.</summary>
     /// <exception cref="WrongNetworkException">The journal belongs to another network.</exception>
-    public async Task FoundAsync(ILedgerJournal journal, CancellationToken cancellation)
+    public async Task FoundAsync(ILedgerJournal journal, CancellationToken cancellation) =>
+        await FoundAsync(journal, await journal.AcquireWriterAsync(cancellation), cancellation);
+
+    /// <summary>Writes this genesis if the journal is empty. The caller has the journal's lock.</summary>
+    public async Task FoundAsync(ILedgerJournal journal, long head, CancellationToken cancellation)
     {
-        long head = await journal.AcquireWriterAsync(cancellation);
         if (head == 0)
         {
             byte[] record = BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Founding(Genesis));

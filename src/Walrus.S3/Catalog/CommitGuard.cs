@@ -14,14 +14,7 @@ namespace Walrus.S3.Catalog;
 /// <param name="Process">The name of this process.</param>
 /// <param name="MarkFile">Keeps the process's mark across starts.</param>
 /// <param name="Database">The connection string of the database in which a recovery keeps its state.</param>
-internal sealed record S3Cluster(string Process, ILedgerBookmark MarkFile, string Database)
-{
-    /// <summary>The recovery for which S3 has yet to recover its names, or null.</summary>
-    public RecoveryState? Recovery { get; set; }
-
-    /// <summary>Whether the ledger has gone back or is being recovered. The names may then have gone back too.</summary>
-    public Func<bool> IsLedgerInDoubt { get; set; } = static () => false;
-}
+internal sealed record S3Cluster(string Process, ILedgerBookmark MarkFile, string Database);
 
 /// <summary>
 /// Refuses a database that lacks commits which the cluster has acknowledged, because a missing name must not pass for a deleted object.
@@ -34,6 +27,7 @@ internal sealed class CommitGuard
 
     private readonly S3Setup _setup;
     private readonly S3Cluster _cluster;
+    private readonly DatabaseStatus _status;
     private readonly Witnesses _witnesses;
     private readonly ISqlEngine _engine;
     private readonly TimeProvider _time;
@@ -42,21 +36,19 @@ internal sealed class CommitGuard
     private readonly Lock _lock = new();
     private volatile CommitMark _known = CommitMark.Empty;
     private volatile Consultation? _consultation;
-    private volatile string? _loss, _saveFailure;
+    private volatile string? _saveFailure;
     private volatile bool _lacksTables;
     private Task _saving = Task.CompletedTask;
     private bool _isSaveQueued;
 
-    public CommitGuard(S3Setup setup, ISqlEngine engine, Witnesses witnesses, LedgerFounding founding, NetworkClock clock)
+    public CommitGuard(
+        S3Setup setup, DatabaseStatus status, ISqlEngine engine, Witnesses witnesses, LedgerFounding founding, NetworkClock clock)
     {
-        (_setup, _cluster, _engine, _witnesses, _time) = (setup, setup.Cluster!, engine, witnesses, clock.Underlying);
+        (_setup, _cluster, _status, _engine, _witnesses, _time) = (setup, setup.Cluster!, status, engine, witnesses, clock.Underlying);
         _owner = $"{setup.Key.Account.Address} {NetworkId.Of(founding.Genesis)}";
         _loading = new Lazy<Task>(LoadAsync);
         witnesses.Offer(Subject, ExchangeAsync);
     }
-
-    /// <summary>A sentence that says what the database lacked at the last transaction, or null if it lacked nothing.</summary>
-    public string? Loss => _loss;
 
     /// <summary>Whether the last attempt to open the catalog was refused because its tables are lost.</summary>
     public bool LacksTables => _lacksTables;
@@ -148,7 +140,7 @@ internal sealed class CommitGuard
     {
         await db.FlushAsync();
         long[] earlier = [(await GetMarkAsync()).Generation, db.Counts!.Mark.Generation, _time.GetUtcNow().ToUnixTimeMilliseconds()];
-        CommitMark.BeginGeneration(db, Math.Max(earlier.Max() + 1, _cluster.Recovery?.Date.ToUnixTimeMilliseconds() ?? 0));
+        CommitMark.BeginGeneration(db, Math.Max(earlier.Max() + 1, _status.PendingRecovery?.Date.ToUnixTimeMilliseconds() ?? 0));
     }
 
     private static async Task<SavedMark?> ReadAsync(ILedgerBookmark file) =>
@@ -156,17 +148,18 @@ internal sealed class CommitGuard
 
     private S3Exception? FindRefusal(CommitMark stored, CommitMark known, string? otherLoss)
     {
-        bool isRecovering = _cluster.Recovery?.Date.ToUnixTimeMilliseconds() > stored.Generation;
-        _loss = isRecovering ? null : known.FindLost(stored) is { } lost ? $"S3's database lacks {lost}." : otherLoss;
+        bool isRecovering = _status.PendingRecovery?.Date.ToUnixTimeMilliseconds() > stored.Generation;
+        string? loss = isRecovering ? null : known.FindLost(stored) is { } lost ? $"S3's database lacks {lost}." : otherLoss;
+        _status.CatalogLoss = loss;
         if (isRecovering)
             return S3Exception.ServiceUnavailable("The database of names is being recovered.");
-        return _loss is null && !_cluster.IsLedgerInDoubt() ? null : S3Exception.ServiceUnavailable(
+        return loss is null && !_status.IsLedgerInDoubt ? null : S3Exception.ServiceUnavailable(
             "The cluster's database has gone back in time. Its operator must put the right one back, or run 'walrus cluster recover'.");
     }
 
     private async Task<long?> FindDeclaredRestoreAsync()
     {
-        long? restored = _cluster.Recovery is null ? _setup.LastRestore?.ToUnixTimeMilliseconds() : null;
+        long? restored = _status.PendingRecovery is null ? _setup.LastRestore?.ToUnixTimeMilliseconds() : null;
         return restored > (await GetMarkAsync()).Generation ? restored : null;
     }
 

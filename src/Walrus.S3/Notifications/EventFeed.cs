@@ -7,7 +7,7 @@ using Walrus.S3.Catalog;
 namespace Walrus.S3.Notifications;
 
 /// <summary>Starts this process's event listeners and limits their number. Also deletes old events from the catalog's feed.</summary>
-internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock, ICommitLog? commits = null) : IJob
+internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock, ICommitLog commits) : IJob
 {
     // Each user may have 100 listeners. Once all users together have 200, every user except root is limited to 10. Only the operator can
     // add users, so no overall limit is needed.

@@ -35,7 +35,7 @@ internal sealed class FeedPage(CatalogDatabase catalog)
 /// Reads the event feed once for all listeners of a process, and caches the last few pages. If a slow listener needs a page that is no
 /// longer cached, the page is read again. A slow listener therefore uses little memory and does not delay other listeners.
 /// </summary>
-internal sealed class FeedReader(CatalogDatabase catalog, ICommitLog? commits, TimeProvider time)
+internal sealed class FeedReader(CatalogDatabase catalog, ICommitLog commits, TimeProvider time)
 {
     private const int PageSize = 500, MaxPages = 8;
 
@@ -83,7 +83,7 @@ internal sealed class FeedReader(CatalogDatabase catalog, ICommitLog? commits, T
 
         (List<StoredEvent> events, long head) = await catalog.QueryAsync(db => db.ReadFeedAsync(after, PageSize));
         Volatile.Write(ref _head, head);
-        if (commits is not null && events.Count > 0)
+        if (events.Count > 0)
             await commits.WaitAsync();
         bool isNewest = events.Count < PageSize;
         long last = isNewest ? head : events[^1].Sequence;

@@ -28,7 +28,7 @@ internal interface IWebhookGrain : IGrainWithStringKey
 [WalrusGrain("webhook")]
 internal sealed class WebhookGrain(
     S3Setup setup, CatalogDatabase catalog, CatalogFence fence, WebhookClient client, S3Metrics metrics, LedgerReplica replica,
-    NetworkClock clock, IHostApplicationLifetime lifetime, ICommitLog? commits = null) : Grain, IWebhookGrain
+    NetworkClock clock, IHostApplicationLifetime lifetime, ICommitLog commits) : Grain, IWebhookGrain
 {
     // Only the oldest events are in memory, however long the backlog is.
     private const int WindowSize = 1000;
@@ -71,7 +71,7 @@ internal sealed class WebhookGrain(
         // A copy of the database must not deliver the events of the original.
         await fence.RequireCurrentAsync(cancellationToken);
         List<StoredEvent> waiting = await catalog.QueryAsync(db => db.ListWaitingAsync(target, WindowSize));
-        if (commits is not null && waiting.Count > 0)
+        if (waiting.Count > 0)
             await commits.WaitAsync();
         bool hasMore = waiting.Count == WindowSize;
         _sender.Retries.KeepOnly(waiting.Select(static stored => stored.Sequence));

@@ -34,7 +34,7 @@ namespace Walrus.S3.Protocol;
 internal sealed partial class S3Api(
     S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogFence fence, S3Metrics metrics,
     RequestAccess access, RequestBudget budget, MinioProbes probes, MisplacedBuckets misplaced, RequestLog log, KeyMonitor keys,
-    DerivedRootKey root, NetworkClock clock, ILogger<S3Api> logger, ICommitLog? commits = null)
+    DerivedRootKey root, NetworkClock clock, ILogger<S3Api> logger, ICommitLog commits)
 {
     public async Task HandleAsync(HttpContext http)
     {
@@ -113,7 +113,7 @@ internal sealed partial class S3Api(
         // Kestrel sends no 100 Continue for an empty body.
         if (request.Http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false)
             CloseIfExpecting(request.Http);
-        if (commits is not null && request.Http.Request.Method is not ("GET" or "HEAD" or "OPTIONS"))
+        if (request.Http.Request.Method is not ("GET" or "HEAD" or "OPTIONS"))
             DelaySuccess(request);
         await operation.RunAsync(request);
         await request.WaitForCopiesAsync();

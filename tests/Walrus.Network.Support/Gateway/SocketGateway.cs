@@ -39,26 +39,29 @@ internal sealed class SocketGateway : IAsyncDisposable
     public HttpClient Http { get; }
 
     /// <summary>Starts the gateway.</summary>
-    /// <param name="change">Modifies the options of the network's own gateway.</param>
+    /// <param name="change">Modifies the settings of the network's own gateway.</param>
     /// <param name="look">Intercepts every blob request to the storage nodes. A response that it returns replaces the node's.</param>
     /// <param name="find">Finds other gateways of the cluster.</param>
     /// <param name="keeper">Handles the keeper's routes.</param>
     /// <param name="readMemory">The memory budget for the reads that <paramref name="look"/> intercepts.</param>
+    /// <param name="parts">Modifies the folders and keys of the network's own gateway.</param>
     public static async Task<SocketGateway> StartAsync(
-        WalrusNetwork network, Func<GatewayOptions, GatewayOptions>? change = null,
+        WalrusNetwork network, Func<GatewaySettings, GatewaySettings>? change = null,
         Func<HttpRequestMessage, HttpResponseMessage?>? look = null, FindGateway? find = null, IKeeperService? keeper = null,
-        long readMemory = 64 << 20)
+        long readMemory = 64 << 20, Func<GatewayParts, GatewayParts>? parts = null)
     {
         IServiceProvider services = network.Services(0);
         if (change is not null)
-            services = new Instead(services, change(services.GetRequiredService<GatewayOptions>()));
+            services = new Instead(services, change(services.GetRequiredService<GatewaySettings>()));
+        if (parts is not null)
+            services = new Instead(services, parts(services.GetRequiredService<GatewayParts>()));
         if (look is not null)
             services = new Instead(services, ReaderThatSees(look, network, readMemory));
         if (find is not null)
             services = new Instead(services, find);
         if (keeper is not null)
             services = new Instead(services, keeper);
-        services = new Instead(services, new BlobServices(services, services.GetRequiredService<GatewayOptions>()));
+        services = new Instead(services, new BlobServices(services, services.GetRequiredService<GatewaySettings>()));
         GatewayHost gateway = new(services, new SocketGatewayListener(new IPEndPoint(IPAddress.Loopback, 0)));
         await gateway.StartAsync(TestContext.Current.CancellationToken);
         return new SocketGateway(gateway);

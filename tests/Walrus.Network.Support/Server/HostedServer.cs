@@ -11,7 +11,6 @@ using Walrus.Hosting.Parts;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Silos;
-using Walrus.Hosting.Start;
 using Walrus.Testing;
 
 namespace Walrus.Network.Support.Server;
@@ -70,15 +69,19 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         return StartAsync(builder, options, replace, time: null);
     }
 
+    /// <summary>Opens a server's parts. Without a token that limits the wait for the right database, that wait is a refusal.</summary>
+    public static async Task<ServerProcess> OpenAsync(ServerOptions options, TimeProvider time, CancellationToken? waitsForRecovery = null)
+    {
+        await using TextWriter console = waitsForRecovery is null ? new RefusingConsole() : new StringWriter();
+        return await ServerProcess.OpenAsync(options, time, console, static () => Task.CompletedTask, waitsForRecovery ?? default);
+    }
+
     private static async Task<HostedServer> StartAsync(
         HostApplicationBuilder builder, ServerOptions options, Action<IServiceCollection>? replace, TimeProvider? time,
         CancellationToken? waitsForRecovery = null)
     {
         time ??= TimeProvider.System;
-        ServerProcess process = await (waitsForRecovery is { } stop
-            ? ServerProcess.OpenAsync(
-                options, time, static () => Task.CompletedTask, new RecoveryWait(time, TextWriter.Null).StartAsync, stop)
-            : ServerProcess.OpenAsync(options, time, CancellationToken.None));
+        ServerProcess process = await OpenAsync(options, time, waitsForRecovery);
         IHost? host = null;
         try
         {
@@ -146,6 +149,11 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
             new SqliteConnectionStringBuilder { DataSource = Path.Combine(options.DataFolder!, OrleansDefaults.FileName) }
                 .ConnectionString);
         SqliteConnection.ClearPool(grainState);
+    }
+
+    private sealed class RefusingConsole : StringWriter
+    {
+        public override Task WriteLineAsync(string? value) => throw new OptionException(value!);
     }
 
     private sealed class Logger : ILoggerProvider, ILogger

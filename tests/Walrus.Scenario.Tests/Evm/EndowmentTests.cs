@@ -172,7 +172,7 @@ public sealed class EndowmentTests
         IServiceProvider services = rig.Server!.Services;
         (ObjectId node, ulong stake) = services.GetRequiredService<LedgerReplica>()
             .Read(machine => machine.CurrentCommittee.Members[member].Node is var id ? (id, machine.StakeOf(id)) : default);
-        return services.GetRequiredService<AccountSubmitters>().For(services.GetRequiredService<GatewayOptions>().Development!)
+        return services.GetRequiredService<AccountSubmitters>().For(services.GetRequiredService<GatewayParts>().Development!)
             .SubmitAsync(new TransactionBuilder().Add(new StakeWal(node, stake)));
     }
 }

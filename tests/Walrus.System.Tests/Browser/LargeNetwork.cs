@@ -10,7 +10,8 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Dashboard;
 using Walrus.Dashboard.Watching;
-using Walrus.Grains;
+using Walrus.Hosting;
+using Walrus.Hosting.Parts;
 using Walrus.Ledger;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Blocks;
@@ -24,6 +25,7 @@ using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
+using Walrus.Testing;
 
 namespace Walrus.System.Tests.Browser;
 
@@ -150,7 +152,7 @@ internal sealed class LargeNetwork : IAsyncDisposable
         process.AddLogging();
         process.AddSingleton<IStorageNodeConnector>(new FullNodes());
         process.AddSingleton<INodeProbe, AllAnswer>();
-        process.AddLedgerActors(new ActorParts
+        process.AddLedgerActors(new ProcessParts
         {
             Founding = _founding,
             Journal = _journal,
@@ -158,7 +160,7 @@ internal sealed class LargeNetwork : IAsyncDisposable
             Clock = new NetworkClock(TimeProvider.System, DateTimeOffset.FromUnixTimeMilliseconds((long)_machine.Head.Header.TimestampMs)),
             Account = _keys.Account(NetworkFounder.GatewayAccount),
             Nodes = [],
-            SpoolFolder = Path.GetTempPath(),
+            Transport = new MemoryTransport(),
         });
         _process = process.BuildServiceProvider();
         LedgerReplica replica = _process.GetRequiredService<LedgerReplica>();

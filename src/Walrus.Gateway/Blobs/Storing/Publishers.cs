@@ -47,7 +47,7 @@ internal sealed class Publishers
             BatchBytes = Math.Min(new BlobUploaderOptions().BatchBytes, settings.EncodeMemory - settings.EncodeMemory / 4),
             ParityBytes = parityBytes,
             BorrowedParityBytes = Math.Min(MemoryPlan.MaxParityBytes - parityBytes, settings.EncodeMemory),
-            WaitsForStoppedNodes = services.GetService<GatewayOptions>()?.Development is null,
+            WaitsForStoppedNodes = services.GetService<GatewayParts>()?.Development is null,
         };
         _uploader = CreateUploader(memory, options);
         _serialUploader = CreateUploader(memory, options with { BackgroundTimeout = TimeSpan.Zero });

@@ -9,7 +9,7 @@ using Walrus.Runtime.Operations.Time;
 namespace Walrus.Gateway.Keeper.Indexing;
 
 /// <summary>Holds uploads on disk until their order is complete. Callers must hold the order's lock.</summary>
-internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
+internal sealed class StagedBlobs(GatewaySettings settings, NetworkClock clock)
 {
     private const string Extension = ".blob", Unfinished = "upload.part";
     private const int BufferBytes = 64 << 10;
@@ -39,7 +39,7 @@ internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
         string unfinished = Path.Combine(order.Folder, Unfinished);
         try
         {
-            if (Interlocked.Add(ref _bytes, source.Length) > options.Limits.SpoolBytes)
+            if (Interlocked.Add(ref _bytes, source.Length) > settings.Limits.SpoolBytes)
                 throw new RefusalException(ErrorStatus.Unavailable, "SPOOL_FULL", "too many uploads wait for the rest of their orders");
             Write(unfinished, source);
             File.Move(unfinished, FileOf(order, blob), overwrite: true);
@@ -64,7 +64,7 @@ internal sealed class StagedBlobs(GatewayOptions options, NetworkClock clock)
         others = others.Where(order => !order.IsWatched && clock.GetUtcNow() - order.LastUpload >= IdleTime);
         foreach (OrderEntry idle in others.OrderBy(static order => order.LastUpload))
         {
-            if (Volatile.Read(ref _bytes) + bytes <= options.Limits.SpoolBytes || bytes > options.Limits.SpoolBytes)
+            if (Volatile.Read(ref _bytes) + bytes <= settings.Limits.SpoolBytes || bytes > settings.Limits.SpoolBytes)
                 return;
             if (!idle.Turn.Wait(0))
                 continue;

@@ -5,13 +5,14 @@ using Walrus.Evm;
 using Walrus.Evm.Chains;
 using Walrus.Gateway.Keeper.Indexing;
 using Walrus.Gateway.Keeper.Work;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Operations.Health;
 
 namespace Walrus.Gateway.Keeper.Watching;
 
 /// <summary>Reports problems to <c>/health</c> after each round, and builds the report for the dashboard and the metrics.</summary>
 internal sealed class KeeperHealth(
-    Chain chain, KeeperSettings settings, ChainMonitor monitor, EscrowIndex index, Planner planner, GatewayOptions gateway,
+    Chain chain, KeeperSettings settings, ChainMonitor monitor, EscrowIndex index, Planner planner, ProcessAccount gateway,
     HealthRegistry registry, KeeperMetrics metrics)
 {
     // The account should have enough gas for this many transactions.

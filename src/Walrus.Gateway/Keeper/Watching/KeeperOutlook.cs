@@ -4,13 +4,14 @@ using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Evm;
 using Walrus.Gateway.Keeper.Work;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.Gateway.Keeper.Watching;
 
 /// <summary>Reports when the keeper's WAL and gas will run out, how much payment it has forfeited, and which endowments end next.</summary>
-internal sealed class KeeperOutlook(KeeperSettings settings, KeeperHealth health, Planner planner, GatewayOptions gateway) : IOutlookSource
+internal sealed class KeeperOutlook(KeeperSettings settings, KeeperHealth health, Planner planner, ProcessAccount gateway) : IOutlookSource
 {
     private const int EndowmentsShown = 5;
     private const double WeiPerCoin = 1e18;

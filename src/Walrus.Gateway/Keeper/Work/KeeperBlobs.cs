@@ -7,13 +7,14 @@ using Walrus.Gateway.Publishing;
 using Walrus.Grains.Blobs;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Gateway.Keeper.Work;
 
 /// <summary>Manages the keeper's blobs on the ledger. They are permanent and shared, so that any later keeper can extend them.</summary>
 internal sealed class KeeperBlobs(
-    BlobServices services, GatewayOptions gateway, LedgerReplica replica, RenewalService renewals, KeeperSettings settings)
+    BlobServices services, ProcessAccount gateway, LedgerReplica replica, RenewalService renewals, KeeperSettings settings)
 {
     public RenewalPayer Payer { get; } = new("endowments", gateway.Account);
 

@@ -5,6 +5,7 @@ using Walrus.Evm.Contracts;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Keeper.Indexing;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.Replica;
 
@@ -22,7 +23,7 @@ internal sealed record Job(Epoch End, BlobId[] Unstored, BigInteger Cost, BigInt
 /// resumes the work of a killed process. Money that is already spent is ignored, so started work gets finished.
 /// </summary>
 internal sealed class Planner(
-    KeeperSettings settings, LedgerReplica replica, NetworkClock clock, GatewayOptions gateway, KeeperBlobs blobs, RenewalService renewals,
+    KeeperSettings settings, LedgerReplica replica, NetworkClock clock, ProcessAccount gateway, KeeperBlobs blobs, RenewalService renewals,
     PaymentCosts costs)
 {
     // The number of encoded bytes per second that even a slow network can store.

@@ -3,7 +3,6 @@ using Walrus.Client.Reading;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
-using Walrus.Grains;
 using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Healing.Compact;
@@ -22,7 +21,7 @@ internal enum CompactVerdict
 /// Decodes column blobs from verified columns and encodes them again. This yields any lost column, and shows whether the blob is
 /// consistent. Concurrent checks by the nodes of a process share one decode.
 /// </summary>
-internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees reading, RepairBudget repairs, ActorParts parts) : IDisposable
+internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees reading, RepairBudget repairs, string spoolFolder) : IDisposable
 {
     private const int MaxVerdicts = 4096;
     private const int WindowsPerBudget = 8;
@@ -48,7 +47,7 @@ internal sealed class CompactRecovery(BlobReader reader, ReadingCommittees readi
     /// <summary>Creates a decoder that rebuilds the columns of the given shards. A column is a sliver of a column blob.</summary>
     public IColumnDecode Prepare(VerifiedBlobMetadata metadata, IEnumerable<ShardIndex> wanted) => FitsInMemory(metadata)
         ? new WholeColumnDecode(reader, metadata, wanted)
-        : new WindowedColumnDecode(reader, metadata, wanted, parts.SpoolFolder, MaxBytes / WindowsPerBudget);
+        : new WindowedColumnDecode(reader, metadata, wanted, spoolFolder, MaxBytes / WindowsPerBudget);
 
     /// <summary>Returns the result of a recent decode, or null. A blob's consistency never changes.</summary>
     public CompactVerdict? FindVerdict(BlobId blob) => _verdicts.TryGetValue(blob, out CompactVerdict verdict) ? verdict : null;

@@ -36,14 +36,15 @@ internal sealed partial class HealthRegistry : IJob
 {
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly UnknownProblems? _unknown;
     private readonly Lock _lock = new();
     private readonly Lock _polling = new();
     private readonly OrderedDictionary<Problem, State> _states = [];
     private volatile (Problem Problem, Func<string?> Check)[] _watches = [];
 
-    public HealthRegistry(TimeProvider time, IMeterFactory meters, ILogger<HealthRegistry> logger)
+    public HealthRegistry(TimeProvider time, IMeterFactory meters, ILogger<HealthRegistry> logger, UnknownProblems? unknown = null)
     {
-        (_time, _logger) = (time, logger);
+        (_time, _logger, _unknown) = (time, logger, unknown);
         meters.Create(WalrusTelemetry.Name).CreateObservableGauge(
             "walrus.health.problem", Measure, unit: null, "1 while the process has this problem, otherwise 0.");
     }
@@ -51,9 +52,6 @@ internal sealed partial class HealthRegistry : IJob
     public JobOptions Options { get; } = new("health_checks") { NeedsLedger = false, MaxBackoffPeriods = 1 };
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
-
-    /// <summary>Selects the problems that cannot currently be evaluated. They are treated as absent.</summary>
-    public Func<Problem, bool> IsUnknown { get; set; } = static _ => false;
 
     /// <summary>Returns the reason for a problem as of the last check, or null if the problem is not active.</summary>
     public string? FindReason(ProblemKind kind)
@@ -66,7 +64,7 @@ internal sealed partial class HealthRegistry : IJob
     /// <param name="nodes">The nodes that cause a problem of the whole process. Each gets an incident of its own.</param>
     public void Report(Problem problem, string? reason, string[]? nodes = null)
     {
-        if (reason is not null && IsUnknown(problem))
+        if (reason is not null && _unknown?.Include(problem.Kind) == true)
             reason = null;
         lock (_lock)
         {

@@ -6,24 +6,25 @@ using Walrus.Ledger.Queries;
 
 namespace Walrus.Runtime.Operations.Health;
 
+/// <summary>S3's knowledge of the blobs that nothing needs.</summary>
+internal interface IUnneededBlobs
+{
+    /// <summary>The encodings in which no blob is needed, each with its certified blobs at the time when S3 found that.</summary>
+    ImmutableDictionary<EncodingType, BlobTotals> Encodings { get; }
+
+    /// <summary>Returns true only if S3 is certain that nothing needs a blob.</summary>
+    Task<bool> ContainAsync(BlobId blob, CancellationToken cancellationToken);
+}
+
 /// <summary>
 /// Decides which certified blobs count for the margin and for a rebuild. S3 leaves emptied blobs and old snapshots on the ledger for a
 /// while, and their loss harms nobody. Every blob counts unless the S3 of this process knows better. Nothing is deleted on this basis.
 /// </summary>
-internal sealed class NeededBlobs
+/// <param name="s3">Null if this process does not run S3.</param>
+internal sealed class NeededBlobs(IUnneededBlobs? s3 = null)
 {
-    /// <summary>Returns true only if S3 is certain that nothing needs a blob. Null if this process does not run S3.</summary>
-    public Func<BlobId, CancellationToken, Task<bool>>? AskS3 { get; set; }
-
-    /// <summary>The encodings in which no blob is needed, each with its certified blobs at the time when S3 found that.</summary>
-    public ImmutableDictionary<EncodingType, BlobTotals> Unneeded
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    } = [];
-
     public async Task<bool> IncludeAsync(BlobId blob, CancellationToken cancellationToken) =>
-        AskS3 is not { } isUnneeded || !await isUnneeded(blob, cancellationToken);
+        s3 is null || !await s3.ContainAsync(blob, cancellationToken);
 
     /// <summary>Returns the encoding of the needed blobs that survive the fewest lost shards. This takes constant time.</summary>
     public EncodingType WeakestEncoding(LedgerMachine machine) =>
@@ -35,7 +36,7 @@ internal sealed class NeededBlobs
     /// <summary>Blobs beyond S3's finding count at once. One that takes the place of deleted ones counts at the next finding.</summary>
     private bool HasNeeded(EncodingType type, BlobTotals certified)
     {
-        BlobTotals unneeded = Unneeded.GetValueOrDefault(type);
+        BlobTotals unneeded = s3?.Encodings.GetValueOrDefault(type) ?? default;
         return certified.Blobs > unneeded.Blobs || certified.Bytes > unneeded.Bytes;
     }
 }

@@ -29,6 +29,7 @@ internal sealed partial class LedgerReplica : BackgroundService
     private static readonly TimeSpan PauseWhenUnreachable = TimeSpan.FromSeconds(1);
 
     private readonly ILedgerJournal _journal;
+    private readonly IJournalWitnesses? _witnesses;
     private readonly TimeProvider _time;
     private readonly NetworkClock _clock;
     private readonly LedgerFollower _follower;
@@ -65,13 +66,15 @@ internal sealed partial class LedgerReplica : BackgroundService
     /// <param name="events">The log for events that are no longer in memory, or null to discard them.</param>
     /// <param name="logger">Logs snapshots and events that cannot be used or written.</param>
     /// <param name="meters">Creates the meter for block durations, or null to disable metrics.</param>
+    /// <param name="witnesses">The processes to ask before this one orders, or null if the journal is in no shared database.</param>
     public LedgerReplica(
         ILedgerJournal journal, LedgerFounding founding, NetworkClock clock,
         ILedgerSnapshots? snapshots = null, LedgerSnapshotOptions? options = null, ICheckpointStore? checkpoints = null,
-        ILedgerEventLog? events = null, ILogger<LedgerReplica>? logger = null, IMeterFactory? meters = null)
+        ILedgerEventLog? events = null, ILogger<LedgerReplica>? logger = null, IMeterFactory? meters = null,
+        IJournalWitnesses? witnesses = null)
     {
         logger ??= NullLogger<LedgerReplica>.Instance;
-        (_journal, _time, _clock) = (journal, clock.Underlying, clock);
+        (_journal, _witnesses, _time, _clock) = (journal, witnesses, clock.Underlying, clock);
         TroubleLog troubles = new(logger);
         Following = new LedgerCondition("This process's copy of the ledger", troubles);
         Ordering = new LedgerCondition("The ledger's orderer", troubles);
@@ -204,7 +207,10 @@ internal sealed partial class LedgerReplica : BackgroundService
         try
         {
             _ending.Token.ThrowIfCancellationRequested();
-            await founding.FoundAsync(_journal, cancellationToken);
+            long head = await _journal.AcquireWriterAsync(cancellationToken);
+            if (_witnesses is not null)
+                await _witnesses.ConfirmAsync(cancellationToken);
+            await founding.FoundAsync(_journal, head, cancellationToken);
             await FollowAsync(toHead: true, cancellationToken);
             _isLed = true;
             Following.Clear();

@@ -18,7 +18,7 @@ namespace Walrus.S3.Content.Room;
 /// </remarks>
 internal sealed class StoreBudget(
     S3Setup setup, CatalogDatabase catalog, BlobAccount account, BlobSizes sizes, LockTerms terms, DiskRoom disks, SpaceMeter meter,
-    ICommitLog? commits = null)
+    ICommitLog commits)
 {
     /// <summary>Where lone files wait in the database, a bucket with this many waiting bytes is packed at once.</summary>
     public const long EarlyPackBytes = 12 << 20;
@@ -465,7 +465,7 @@ internal sealed class StoreBudget(
 
     /// <summary>Files that arrive together share a blob and its certificate, which costs less than keeping them in the database.</summary>
     private bool CanWaitAlone() => setup.Settings.InlinesLoneFiles && _mediumFilesInFlight == 0
-        && (commits?.IsCurrent ?? setup.PostgresConnection is not null) && _backlog.Usage.PendingBytes < MaxBytesForLoneFiles;
+        && commits.IsCurrent && _backlog.Usage.PendingBytes < MaxBytesForLoneFiles;
 
     private bool CanWaitInDatabase(long length) =>
         _backlog.Usage.PendingBytes + _backlog.Usage.PendingFiles * RowBytes < setup.MaxPendingBytes

@@ -16,14 +16,11 @@ namespace Walrus.S3.Maintenance.Snapshots;
 internal sealed class CatalogRecovery(
     S3Setup setup, CatalogDatabase catalog, ISqlEngine engine, CommitGuard guard, CatalogFence fence, CatalogSnapshots snapshots,
     SnapshotIndex index, SnapshotReader reader, LossAcceptance acceptance, RestoreCheck restoreCheck, BlobAccount account,
-    NetworkClock clock) : IJob
+    DatabaseStatus database, NetworkClock clock) : IJob
 {
     public JobOptions Options { get; } = new("s3_recovery_of_cluster") { StartsAtOnce = true };
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
-
-    /// <summary>Why the last attempt has failed, or null.</summary>
-    public string? Failure { get; private set; }
 
     public bool IsOutage(Exception failure) => failure is S3Exception or IOException;
 
@@ -31,22 +28,22 @@ internal sealed class CatalogRecovery(
     {
         try
         {
-            await FinishAsync(setup.Cluster!, cancellationToken);
-            (setup.Cluster!.Recovery, Failure) = (null, null);
+            await FinishAsync(cancellationToken);
+            (database.PendingRecovery, database.RecoveryFailure) = (null, null);
             return StepResult.Finished;
         }
         catch (Exception exception)
         {
-            Failure = exception.Message;
+            database.RecoveryFailure = exception.Message;
             throw;
         }
     }
 
-    private async Task FinishAsync(S3Cluster cluster, CancellationToken cancellationToken)
+    private async Task FinishAsync(CancellationToken cancellationToken)
     {
-        using RecoveryBoard board = new(cluster.Database, clock.Underlying);
+        using RecoveryBoard board = new(setup.Cluster!.Database, clock.Underlying);
         (RecoveryState? state, _) = await board.ReadAsync(cancellationToken);
-        if (state is not { Phase: RecoveryPhase.Starting } || state.Date != cluster.Recovery!.Date)
+        if (state is not { Phase: RecoveryPhase.Starting } || state.Date != database.PendingRecovery!.Date)
             return;
 
         await RecoverAsync(state, cancellationToken);

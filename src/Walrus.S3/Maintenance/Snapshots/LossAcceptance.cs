@@ -3,11 +3,13 @@ using Walrus.Ledger.Objects;
 using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
+using Walrus.Storage.Postgres.Recovery;
 
 namespace Walrus.S3.Maintenance.Snapshots;
 
 /// <summary>Lets S3 go on from names that lack some of its commits.</summary>
-internal sealed class LossAcceptance(S3Setup setup, BlobAccount account, SnapshotIndex index, NetworkClock clock, CommitGuard? guard = null)
+internal sealed class LossAcceptance(
+    DatabaseStatus database, BlobAccount account, SnapshotIndex index, NetworkClock clock, CommitGuard? guard = null)
 {
     private const int PageSize = 5000;
 
@@ -19,7 +21,7 @@ internal sealed class LossAcceptance(S3Setup setup, BlobAccount account, Snapsho
         await db.FlushAsync();
         long own = guard is null ? 0 : (await guard.GetMarkAsync()).LastId;
         DateTimeOffset now = clock.Underlying.GetUtcNow();
-        RowIds.SkipLost(db, setup.Cluster?.Recovery is { Date: var date } && date > now ? date : now, Math.Max(known, own));
+        RowIds.SkipLost(db, database.PendingRecovery is { Date: var date } && date > now ? date : now, Math.Max(known, own));
     }
 
     /// <summary>
@@ -31,7 +33,7 @@ internal sealed class LossAcceptance(S3Setup setup, BlobAccount account, Snapsho
         if (guard is null)
             return;
         await guard.AcceptLossAsync(db);
-        if (setup.Cluster!.Recovery is null)
+        if (database.PendingRecovery is null)
             return;
 
         db.AllowLongStatements();

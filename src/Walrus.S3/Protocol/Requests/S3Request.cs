@@ -148,7 +148,7 @@ internal sealed class S3Request
 
     public CopySource? Source { get; set; }
 
-    /// <summary>The commit log that must have this request's changes before the client hears of success, or null.</summary>
+    /// <summary>The commit log that must have this request's changes before the client hears of success. Null for a read.</summary>
     public ICommitLog? Commits { private get; set; }
 
     /// <summary>Waits for <see cref="Commits"/>. Call this after the last change. Further calls do not wait.</summary>

@@ -9,7 +9,8 @@ namespace Walrus.Storage.Postgres.Recovery;
 /// an orderer would continue the older history, and no recovery could join the two. It works again as soon as the database has the record.
 /// It also keeps the newest records, because the recovery copies on the disks may lack them.
 /// </summary>
-internal sealed class GuardedJournal(ILedgerJournal journal, string connectionString, TimeProvider time) : ILedgerJournal, IJournalWrapper
+internal sealed class GuardedJournal(ILedgerJournal journal, string connectionString, DatabaseStatus status, TimeProvider time)
+    : ILedgerJournal, IJournalWrapper
 {
     private const long RecentBytes = 8 << 20;
 
@@ -18,30 +19,12 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
     private readonly PostgresPool _pool = PostgresPool.Acquire(connectionString);
     private readonly Lock _lock = new();
     private volatile RecordDigest? _newestOfOthers;
-    private volatile string? _loss;
-    private volatile bool _isPaused;
 
     private delegate IAsyncEnumerable<JournalRecord> Reader(long from, CancellationToken cancellationToken);
 
     public ILedgerJournal Stored => journal;
 
     public RecentRecords Recent { get; } = new(RecentBytes);
-
-    /// <summary>A sentence that says what the database lacks, or null if it lacked nothing at the last check.</summary>
-    public string? Loss => _loss;
-
-    /// <summary>Asks the other processes for their newest records, and passes those to <see cref="Expect(RecordDigest)"/>.</summary>
-    public Func<Task> AskOthersAsync { get; set; } = static () => Task.CompletedTask;
-
-    /// <summary>Whether a recovery is writing the journal, so that this process must not.</summary>
-    public bool IsPaused => _isPaused;
-
-    public async Task SetPausedAsync(bool isPaused)
-    {
-        _isPaused = isPaused;
-        if (isPaused)
-            await journal.ReleaseWriterAsync();
-    }
 
     public RecordDigest? FindNewest() => Recent.FindNewest() is { } newest ? RecordDigest.Of(newest) : null;
 
@@ -52,7 +35,7 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
             _newestOfOthers = _newestOfOthers?.Position > record.Position ? _newestOfOthers : record;
     }
 
-    /// <summary>Compares the database with the newest known records, and updates <see cref="Loss"/>.</summary>
+    /// <summary>Compares the database with the newest known records, and updates <see cref="DatabaseStatus.LedgerLoss"/>.</summary>
     /// <exception cref="IOException">The database cannot be reached.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
@@ -63,28 +46,21 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
         if (known.Except(stored).MaxBy(static digest => digest.Position) is { } missing)
             RecordLoss(missing.Position);
         else
-            _loss = await QueryAsync(LossSignal.IsRaisedAsync, cancellationToken) ? LossSignal.Meaning : null;
+            status.LedgerLoss = await QueryAsync(LossSignal.IsRaisedAsync, cancellationToken) ? LossSignal.Meaning : null;
     }
 
-    /// <summary>Takes the lock only if the journal has every record that a running process has used.</summary>
-    public async ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default)
+    /// <summary>Checks the database, and throws unless it has every known record and no recovery is writing it.</summary>
+    public async Task RequireWritableAsync(CancellationToken cancellationToken)
     {
         await CheckAsync(cancellationToken);
         RequireWritable();
-        long head = await journal.AcquireWriterAsync(cancellationToken);
-        try
-        {
-            // The last orderer may have acknowledged a block that no other process has read.
-            await AskOthersAsync();
-            await CheckAsync(cancellationToken);
-            RequireWritable();
-            return head;
-        }
-        catch
-        {
-            await journal.ReleaseWriterAsync();
-            throw;
-        }
+    }
+
+    /// <summary>Takes the lock only if the journal has every record that this process knows of.</summary>
+    public async ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default)
+    {
+        await RequireWritableAsync(cancellationToken);
+        return await journal.AcquireWriterAsync(cancellationToken);
     }
 
     public ValueTask ReleaseWriterAsync() => journal.ReleaseWriterAsync();
@@ -181,22 +157,22 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
     /// <summary>The answer may have come from an old primary that has thawed, so the next check gets a new connection.</summary>
     private IOException RecordLoss(long position)
     {
-        if (_loss is null)
+        if (status.LedgerLoss is null)
             _pool.Source.Reconnect();
-        return new IOException(
-            _loss ??= $"Since {time.GetUtcNow():u}, the database has lacked entry {position} of the ledger, which the cluster had used.");
+        return new IOException(status.LedgerLoss ??=
+            $"Since {time.GetUtcNow():u}, the database has lacked entry {position} of the ledger, which the cluster had used.");
     }
 
     private void RequireComplete()
     {
-        if (_loss is { } loss)
+        if (status.LedgerLoss is { } loss)
             throw new IOException(loss);
     }
 
     private void RequireWritable()
     {
         RequireComplete();
-        if (_isPaused)
+        if (status.IsPaused)
             throw new IOException("The cluster's database is being recovered.");
     }
 }

@@ -7,7 +7,6 @@ using Walrus.Client.Work;
 using Walrus.Client.Writing;
 using Walrus.Core.Encoding;
 using Walrus.Core.Parameters;
-using Walrus.Gateway;
 using Walrus.Gateway.Batching;
 using Walrus.Gateway.Publishing;
 using Walrus.Gateway.Resuming;
@@ -44,7 +43,7 @@ internal sealed class TestPublisher : ILedgerOrderer
         IGrainFactory grains = services.GetRequiredService<IGrainFactory>();
         CommitteeDirectory committees = services.GetRequiredService<CommitteeDirectory>();
         BoundedWork work = services.GetRequiredService<BoundedWork>();
-        Account = services.GetRequiredService<GatewayOptions>().Account;
+        Account = services.GetRequiredService<ProcessAccount>().Account;
         WatchedConnector way =
             new(services.GetRequiredService<IStorageNodeConnector>(), look ?? (static _ => Task.FromResult<HttpResponseMessage?>(null)));
         StorageNodeClients clients = new(way, new RedStuffParameters(network.LedgerGenesis.Shards), TimeProvider.System);

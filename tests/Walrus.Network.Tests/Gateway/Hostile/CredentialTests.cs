@@ -55,8 +55,8 @@ public sealed class CredentialTests(GatewayFixture fixture)
         Assert.True(AdminToken.TryCreate("the-operator's-token", out AdminToken? admin));
         await using SocketGateway gateway = await SocketGateway.StartAsync(
             fixture.Network,
-            options =>
-                options with { AdminToken = admin, Tokens = new TokenOptions { Key = TokenKey.Parse(TokenAlgorithm.HS256, Secret) } });
+            static settings => settings with { Tokens = new TokenOptions { Key = TokenKey.Parse(TokenAlgorithm.HS256, Secret) } },
+            parts: parts => parts with { AdminToken = admin });
         SpoolSpace space = fixture.Network.Services(0).GetRequiredService<SpoolSpace>();
         TestPublisher publisher = new(fixture.Network);
         (ulong Balance, long Memory, long Disk) before = (publisher.Balance, space.MemoryInUse, space.DiskInUse);

@@ -112,7 +112,7 @@ public sealed class UploadForwarderTests(GatewayFixture fixture) : IAsyncLifetim
     {
         string folder = Path.Combine(_folder, name);
         SocketGateway gateway = await SocketGateway.StartAsync(
-            fixture.Network, options => options with { SpoolFolder = folder }, find: known => _gateways.GetValueOrDefault(known));
+            fixture.Network, find: known => _gateways.GetValueOrDefault(known), parts: parts => parts with { SpoolFolder = folder });
         _gateways[GatewayName.Of(folder)] = gateway.Http.BaseAddress!;
         return gateway;
     }

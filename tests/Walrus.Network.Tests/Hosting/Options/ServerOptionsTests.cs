@@ -48,7 +48,7 @@ public sealed class ServerOptionsTests
         File.WriteAllText(file, "nonsense\n");
         Assert.Contains("line 1", Refuse($"--Walrus:Blocklist={file}"), StringComparison.Ordinal);
         File.WriteAllText(file, $"{new string('A', 43)}\n");
-        Assert.Equal(file, Read($"--Walrus:Blocklist={file}").Reading.Blocklist);
+        Assert.Equal(file, Read($"--Walrus:Blocklist={file}").GatewaySettings.Reading.Blocklist);
     }
 
     [Theory]
@@ -57,15 +57,15 @@ public sealed class ServerOptionsTests
     [InlineData("--Walrus:JwtVerifyUpload=true")]
     public void Each_of_three_JWT_options_enables_token_checks_for_uploads(string setting)
     {
-        Assert.NotNull(Read(setting).Tokens);
-        Assert.Null(Read("--Walrus:JwtExpiringSec=0", "--Walrus:JwtAlgorithm=HS512").Tokens);
+        Assert.NotNull(Read(setting).GatewaySettings.Tokens);
+        Assert.Null(Read("--Walrus:JwtExpiringSec=0", "--Walrus:JwtAlgorithm=HS512").GatewaySettings.Tokens);
     }
 
     [Fact]
     public void Pending_upload_retention_is_off_by_default_and_limited_to_one_day()
     {
-        Assert.Equal(TimeSpan.Zero, Read().PendingRetention);
-        Assert.Equal(TimeSpan.FromMinutes(5), Read("--Walrus:PendingRetention=5m").PendingRetention);
+        Assert.Equal(TimeSpan.Zero, Read().NodeSettings.Pending.Retention);
+        Assert.Equal(TimeSpan.FromMinutes(5), Read("--Walrus:PendingRetention=5m").NodeSettings.Pending.Retention);
         Assert.StartsWith("--pending-retention: 24h at most", Refuse("--Walrus:PendingRetention=25h"), StringComparison.Ordinal);
     }
 
@@ -100,7 +100,7 @@ public sealed class ServerOptionsTests
     public void An_empty_value_for_a_security_option_is_rejected(string key, string option)
     {
         Assert.StartsWith($"{option}: the value is empty", Refuse($"--Walrus:{key}="), StringComparison.Ordinal);
-        Assert.Null(Read("--Walrus:MaxBodySize=").MaxBodySize);
+        Assert.Null(Read("--Walrus:MaxBodySize=").GatewaySettings.MaxBodySize);
     }
 
     [Theory]

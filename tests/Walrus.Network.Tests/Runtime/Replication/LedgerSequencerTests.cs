@@ -56,13 +56,34 @@ public sealed class LedgerSequencerTests
         Assert.False(journal.IsLocked);
     }
 
-    private static Task<LedgerSequencer> StartAsync(ILedgerJournal journal, ulong seed)
+    [Fact]
+    public async Task Sequencer_asks_the_witnesses_under_the_lock_and_writes_nothing_if_they_object()
+    {
+        await using MemoryLedgerJournal memory = new();
+        await using UnreadableJournal journal = new(memory);
+
+        IOException refusal = await Assert.ThrowsAsync<IOException>(() => StartAsync(journal, seed: 6, new ObjectingWitnesses(journal)));
+
+        Assert.Equal(ObjectingWitnesses.Objection, refusal.Message);
+        Assert.Equal(0, await memory.GetHeadAsync(TestContext.Current.CancellationToken));
+        Assert.False(journal.IsLocked);
+    }
+
+    private static Task<LedgerSequencer> StartAsync(ILedgerJournal journal, ulong seed, IJournalWitnesses? witnesses = null)
     {
         LedgerFounding founding = new(SmallNetwork.Found(new KeyRing(folder: null, seed)), new BlsAggregateVerifier());
         NetworkClock clock = new(TimeProvider.System, Begin);
         return LedgerSequencer.StartAsync(
-            founding, new LedgerReplica(journal, founding, clock), clock, new LedgerSequencerOptions(),
+            founding, new LedgerReplica(journal, founding, clock, witnesses: witnesses), clock, new LedgerSequencerOptions(),
             NullLogger.Instance, TestContext.Current.CancellationToken);
+    }
+
+    private sealed class ObjectingWitnesses(UnreadableJournal journal) : IJournalWitnesses
+    {
+        public const string Objection = "The database lacks a record.";
+
+        public Task ConfirmAsync(CancellationToken cancellationToken) =>
+            journal.IsLocked ? Task.FromException(new IOException(Objection)) : Task.CompletedTask;
     }
 
     private sealed class UnreadableJournal(ILedgerJournal inner) : ILedgerJournal

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Gateway;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Accounts;
 using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Gateway.Collections;
@@ -91,7 +91,7 @@ public sealed class KeepingTests
 
     private static ulong[] BalancesOfGateways(WalrusNetwork network) =>
     [
-        .. Enumerable.Range(0, 3).Select(index => network.Services(index).GetRequiredService<GatewayOptions>().Account.Address)
+        .. Enumerable.Range(0, 3).Select(index => network.Services(index).GetRequiredService<ProcessAccount>().Account.Address)
             .Select(address => network.Ledger.Read(machine => machine.FindAccount(address)!.Balance)),
     ];
 

@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Payments;
 using Walrus.Core.Identifiers;
-using Walrus.Gateway;
 using Walrus.Gateway.Payments;
 using Walrus.Hosting.Gateway;
 using Walrus.Ledger.Errors;
@@ -143,7 +142,7 @@ public sealed class AdmissionTests(PaidFixture fixture, PostgresServer postgres)
     private ReadSettler Settler(ReaderAccounts accounts)
     {
         AccountSubmitter submitter = Network.Services(0).GetRequiredService<AccountSubmitters>()
-            .For(Network.Services(0).GetRequiredService<GatewayOptions>().Account);
+            .For(Network.Services(0).GetRequiredService<ProcessAccount>().Account);
         return new ReadSettler(
             Network.Ledger, accounts, new ReadSettlement(Network.Ledger, accounts, submitter, NullLogger<ReadSettlement>.Instance),
             new SettlementOptions(),

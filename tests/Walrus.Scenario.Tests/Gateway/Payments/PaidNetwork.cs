@@ -1,9 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
-using Walrus.Gateway;
 using Walrus.Gateway.Payments;
 using Walrus.Ledger.Committees;
 using Walrus.Network.Support.Gateway;
+using Walrus.Runtime.Accounts;
 using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Gateway.Payments;
@@ -34,7 +34,7 @@ internal static class PaidNetwork
     public static Task VoteAsync(WalrusNetwork network, ulong price) =>
         Task.WhenAll(network.Nodes.Select(node => node.VoteAsync(new NodeVotes(100, 2000, price, 1UL << 37))));
 
-    public static Address GatewayOf(WalrusNetwork network) => network.Services(0).GetRequiredService<GatewayOptions>().Account.Address;
+    public static Address GatewayOf(WalrusNetwork network) => network.Services(0).GetRequiredService<ProcessAccount>().Account.Address;
 
     public static Task SettleAsync(WalrusNetwork network) =>
         network.Services(0).GetRequiredService<ReadSettler>().SettleAsync(TestContext.Current.CancellationToken);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Process;
+using Walrus.Network.Support.Server;
 
 namespace Walrus.Scenario.Tests.Hosting.Process;
 
@@ -18,8 +19,7 @@ public sealed class ServerProcessTests
         configuration["Walrus:GatewayPort"] = $"{FreePorts.Take()}";
         configuration["Walrus:Nodes"] = "1";
         configuration["Walrus:NodeBasePort"] = $"{FreePorts.Take()}";
-        await using ServerProcess process =
-            await ServerProcess.OpenAsync(ServerOptions.From(configuration), TimeProvider.System, CancellationToken.None);
+        await using ServerProcess process = await HostedServer.OpenAsync(ServerOptions.From(configuration), TimeProvider.System);
         ulong capacity = process.Parts.Founding.Genesis.Nodes.Aggregate(0UL, static (sum, node) => sum + node.Votes.NodeCapacity);
         // Even the smallest blob is charged for a symbol and the metadata on every shard.
         Assert.True(capacity / (66 << 20) > SmallBlobs);
@@ -41,8 +41,7 @@ public sealed class ServerProcessTests
         configuration["Walrus:Nodes"] = "2";
         configuration["Walrus:Roles"] = "node";
         configuration["Walrus:NodeBasePort"] = $"{FreePorts.Take(2)}";
-        Task<ServerProcess> opening =
-            ServerProcess.OpenAsync(ServerOptions.From(configuration), TimeProvider.System, CancellationToken.None);
+        Task<ServerProcess> opening = HostedServer.OpenAsync(ServerOptions.From(configuration), TimeProvider.System);
         if (lost == 2)
         {
             IOException refused = await Assert.ThrowsAsync<IOException>(() => opening);

@@ -5,7 +5,7 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
-using Walrus.Grains;
+using Walrus.Hosting.Parts;
 using Walrus.Network.Support.Grains.Networks;
 using Walrus.Network.Support.Node.Support;
 using Walrus.Node.Healing;
@@ -94,7 +94,7 @@ public sealed class LargeBlobHealingTests : IAsyncLifetime
         using BoundedWork work = new();
         MemoryBudget memory = new(BlobBytes * 3 / 2, TimeProvider.System);
         BlobReader reader = new(Get<StorageNodeClients>(), memory, work, TimeProvider.System);
-        string folder = Get<ActorParts>().SpoolFolder;
+        string folder = Get<ProcessParts>().SpoolFolder;
         WholeBlobRebuild rebuild = new(reader, work, Get<ReadingCommittees>(), folder) { MaxBlobInMemory = RepairBytes };
         await rebuild.RebuildAsync(NodeAt(0), metadata, NodeMonitor.Member(_network, 0).Shards, Test);
 
@@ -110,7 +110,7 @@ public sealed class LargeBlobHealingTests : IAsyncLifetime
         await Task.WhenAll(Enumerable.Range(1, 3).Select(node => LoseAsync(blob, node, Axis.Primary)));
         VerifiedBlobMetadata metadata = await Get<BlobReader>().ReadMetadataAsync(blob, NodeMonitor.Committee(_network), Test);
         SliverFetcher fetcher = Get<BlobReader>().CreateFetcher(metadata, NodeMonitor.Committee(_network), null, Get<BoundedWork>());
-        await using SpooledDecode decode = new(metadata, fetcher, Get<ActorParts>().SpoolFolder, RepairBytes);
+        await using SpooledDecode decode = new(metadata, fetcher, Get<ProcessParts>().SpoolFolder, RepairBytes);
 
         await decode.RunAsync(Get<BoundedWork>(), Test);
 

@@ -1,15 +1,18 @@
 using System.Net;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Network.Support.Server;
+using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Scenario.Tests.Server.OldData;
+using Walrus.Storage.Journals;
 using Walrus.Storage.Postgres.Recovery;
 using Walrus.Support.Servers;
 
@@ -53,6 +56,23 @@ public sealed class ClusterRecoveryTests(PostgresServer postgres) : IAsyncDispos
         await Until("no host reports the loss", async () =>
             await idle.FindAsync("later-small") == HttpStatusCode.OK && !Enumerable.Range(0, OtherGateway + 1).Any(HasProblem));
         await _users.VerifyAsync();
+    }
+
+    [Fact]
+    public async Task A_new_orderer_finds_a_loss_that_only_another_process_knows()
+    {
+        await StartAsync(gateways: 1);
+        int[] hosts = [.. Enumerable.Range(0, OtherGateway)];
+        string lost = JsonSerializer.Serialize(RecordDigest.Of(new JournalRecord(Position: 1_000_000, new byte[1])));
+        foreach (int host in hosts)
+            _cluster[host].Services.GetRequiredService<Witnesses>().Offer("ledger", _ => Task.FromResult<string?>(lost));
+        ILedgerGrain orderer = _cluster[Gateway].Services.GetRequiredService<IGrainFactory>().GetGrain<ILedgerGrain>(0);
+
+        await orderer.AsReference<Orleans.Core.Internal.IGrainManagementExtension>().DeactivateOnIdle();
+
+        await Until(
+            "the next orderer refuses, and reports the loss",
+            async () => await Record.ExceptionAsync(orderer.GetHeadAsync) is not null && hosts.Any(HasProblem));
     }
 
     [Fact]
@@ -300,7 +320,7 @@ public sealed class ClusterRecoveryTests(PostgresServer postgres) : IAsyncDispos
 
         _cluster.Database = await postgres.CreateDatabaseAsync($"empty_{Guid.NewGuid():N}");
         string refusal = await HostedServer.RefusalAsync(_cluster.ArgumentsOf(0), _cluster.SettingsOf(0));
-        Assert.Contains("walrus restore --from-disks", refusal, StringComparison.Ordinal);
+        Assert.StartsWith("The database has no ledger, but this host has the data of one.", refusal, StringComparison.Ordinal);
         await RunAsync(0, "restore", "--from-disks");
         const string Flag = "--ledger-was-restored";
         await Task.WhenAll(_cluster.StartAsync(0), _cluster.StartAsync(1, Flag), _cluster.StartAsync(Gateway, Flag));

@@ -4,11 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Health;
 using Walrus.Core.Messages;
-using Walrus.Gateway.Payments;
-using Walrus.Grains;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Parts;
-using Walrus.Hosting.Transport;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
@@ -237,18 +234,7 @@ public sealed class ProblemTests : IAsyncLifetime
     {
         HealthRegistry registry = CreateBoard();
         NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow() + behind);
-        ActorParts own = Services.GetRequiredService<ActorParts>();
-        ProcessParts parts = new()
-        {
-            Founding = own.Founding,
-            Journal = own.Journal,
-            Checkpoints = own.Checkpoints,
-            Clock = clock,
-            Transport = Services.GetRequiredService<INodeTransport>(),
-            Nodes = [],
-            Account = own.Account,
-            Gateway = new GatewayParts { SpoolFolder = own.SpoolFolder, Vouchers = new MemoryVoucherStore() },
-        };
+        ProcessParts parts = Services.GetRequiredService<ProcessParts>() with { Clock = clock, Nodes = [], S3 = null };
         await ActivatorUtilities.CreateInstance<ProcessProblems>(Services, registry, clock, parts).StartAsync(Cancel);
         return NamesOn(registry);
     }

@@ -7,11 +7,9 @@ using Walrus.Client.Health;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
-using Walrus.Grains;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Nodes;
 using Walrus.Hosting.Parts;
-using Walrus.Hosting.Transport;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
@@ -158,17 +156,7 @@ public sealed class ReleaseProblemTests
     private static async Task<IReadOnlyList<ActiveProblem>> FindProblemsAsync(IServiceProvider services, LedgerReplica replica)
     {
         HealthRegistry registry = CreateBoard(services);
-        ActorParts own = services.GetRequiredService<ActorParts>();
-        ProcessParts parts = new()
-        {
-            Founding = own.Founding,
-            Journal = own.Journal,
-            Checkpoints = own.Checkpoints,
-            Clock = own.Clock,
-            Transport = services.GetRequiredService<INodeTransport>(),
-            Nodes = [],
-            Account = own.Account,
-        };
+        ProcessParts parts = services.GetRequiredService<ProcessParts>() with { Nodes = [], Gateway = null, S3 = null };
         await ActivatorUtilities.CreateInstance<ProcessProblems>(services, registry, replica, parts).StartAsync(Cancel);
         return registry.Check();
     }

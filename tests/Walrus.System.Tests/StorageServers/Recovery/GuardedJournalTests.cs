@@ -8,6 +8,7 @@ namespace Walrus.System.Tests.StorageServers.Recovery;
 [Needs(Tool.Postgres)]
 public sealed class GuardedJournalTests(PostgresServer postgres) : IAsyncLifetime
 {
+    private readonly DatabaseStatus _status = new();
     private string _database = "", _older = "";
     private GuardedJournal _journal = null!;
 
@@ -15,7 +16,7 @@ public sealed class GuardedJournalTests(PostgresServer postgres) : IAsyncLifetim
     public async ValueTask InitializeAsync()
     {
         _database = await postgres.CreateDatabaseAsync($"guarded_{Guid.NewGuid():N}");
-        _journal = Open(_database);
+        _journal = Open(_database, _status);
         await AppendAsync(_journal, 1);
         _older = await postgres.CopyDatabaseAsync(_database);
         await AppendAsync(_journal, 2);
@@ -47,17 +48,20 @@ public sealed class GuardedJournalTests(PostgresServer postgres) : IAsyncLifetim
 
         await SwapAsync(isLoss: true);
 
-        Assert.Contains("entry 1 of the ledger", _journal.Loss, StringComparison.Ordinal);
+        Assert.Contains("entry 1 of the ledger", _status.LedgerLoss, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_process_that_has_missed_the_last_record_does_not_order_if_another_one_has_it()
     {
         await using GuardedJournal behind = Open(_older);
-        behind.AskOthersAsync = () => Task.Run(() => behind.Expect(_journal.FindNewest()!));
+        await behind.AcquireWriterAsync();
+        behind.Expect(_journal.FindNewest()!);
 
+        await Assert.ThrowsAsync<IOException>(() => behind.RequireWritableAsync(CancellationToken.None));
+
+        await behind.ReleaseWriterAsync();
         await Assert.ThrowsAsync<IOException>(() => AppendAsync(behind, 9));
-
         await using PostgresLedgerJournal recovery = new(_older);
         await Until("the lock is free", async () => await Record.ExceptionAsync(async () => await recovery.AcquireWriterAsync()) is null);
         Assert.Equal(1, await recovery.GetHeadAsync());
@@ -75,7 +79,8 @@ public sealed class GuardedJournalTests(PostgresServer postgres) : IAsyncLifetim
         Assert.Equal([7, 8, 9], recent.ListTail().Select(static record => record.Position));
     }
 
-    private static GuardedJournal Open(string database) => new(new PostgresLedgerJournal(database), database, TimeProvider.System);
+    private static GuardedJournal Open(string database, DatabaseStatus? status = null) =>
+        new(new PostgresLedgerJournal(database), database, status ?? new(), TimeProvider.System);
 
     private static async Task AppendAsync(GuardedJournal journal, byte content)
     {
@@ -90,6 +95,6 @@ public sealed class GuardedJournalTests(PostgresServer postgres) : IAsyncLifetim
         await Until(
             "the journal has reached the database",
             async () => await Record.ExceptionAsync(() => _journal.CheckAsync(CancellationToken.None)) is null);
-        Assert.Equal(isLoss, _journal.Loss is not null);
+        Assert.Equal(isLoss, _status.LedgerLoss is not null);
     }
 }

@@ -1,4 +1,3 @@
-using Walrus.Gateway;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Collections;
 using Walrus.Ledger;
@@ -38,7 +37,7 @@ internal sealed class SimulatedLedger(TestLedger ledger, Random random) : Synchr
 
     /// <summary>Creates a gateway's renewer, which signs with accounts that it derives from the given account.</summary>
     public KeptBlobRenewer CreateRenewer(RenewalService service, Ed25519Account account) =>
-        new(this, service, new GatewayOptions { Account = account, SpoolFolder = "", Development = null });
+        new(this, service, new ProcessAccount(account));
 
     public T Read<T>(Func<LedgerMachine, T> read) => read(ledger.Machine);
 

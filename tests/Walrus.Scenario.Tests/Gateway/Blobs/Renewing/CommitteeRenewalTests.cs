@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
-using Walrus.Gateway;
 using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Collections;
 using Walrus.Gateway.Publishing;
@@ -11,6 +10,7 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Publishing;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Support.Ledgers;
 using Walrus.Testing;
@@ -68,7 +68,7 @@ public sealed class CommitteeRenewalTests(ITestOutputHelper output)
     {
         foreach (WalrusTestOperator each in network.Operators)
             await network.Services(each.Index).GetRequiredService<JobRegistry>().RunnerOf<KeptBlobRenewer>().StopAsync(default);
-        GatewayOptions gateway = network.Services(0).GetRequiredService<GatewayOptions>();
+        ProcessAccount gateway = network.Services(0).GetRequiredService<ProcessAccount>();
         Publisher publisher = network.Services(0).GetRequiredService<BlobServices>().Publishers.For(gateway.Account);
         StoreRequest request = new()
         {

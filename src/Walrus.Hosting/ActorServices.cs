@@ -10,9 +10,11 @@ using Walrus.Client.Work;
 using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Grains;
 using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
+using Walrus.Hosting.Parts;
 using Walrus.Ledger.Accounts;
 using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Challenges;
@@ -26,96 +28,19 @@ using Walrus.Runtime.Operations.Holders;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Placement;
-using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.Following;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Joining;
 using Walrus.Runtime.Replication.Ordering;
 using Walrus.Runtime.Replication.Replica;
-using Walrus.Runtime.Replication.State;
-using Walrus.Storage.Bookmarks;
-using Walrus.Storage.Checkpoints;
-using Walrus.Storage.Events;
-using Walrus.Storage.Journals;
-using Walrus.Storage.Snapshots;
 
-namespace Walrus.Grains;
+namespace Walrus.Hosting;
 
-/// <summary>The dependencies of one process's actors.</summary>
-internal sealed record ActorParts
-{
-    /// <summary>The network's founding configuration.</summary>
-    public required LedgerFounding Founding { get; init; }
-
-    /// <summary>The ledger's journal.</summary>
-    public required ILedgerJournal Journal { get; init; }
-
-    /// <summary>The store for ledger snapshots, which avoid replaying the whole history at startup, or null to disable snapshots.</summary>
-    public ILedgerSnapshots? Snapshots { get; init; }
-
-    /// <summary>The folder for the ledger's state, or null to keep the state in memory. The caller must close it.</summary>
-    internal IStateFolder? State { get; init; }
-
-    /// <summary>The reason why the state is kept in memory even though the process has a data folder.</summary>
-    internal string? StateObstacle { get; init; }
-
-    /// <summary>Persists the progress of the journal scrub.</summary>
-    internal ILedgerBookmark JournalScrubBookmark { get; init; } = new MemoryLedgerBookmark();
-
-    /// <summary>The event log. By default, only the newest events are kept, in memory. The caller must close it.</summary>
-    public ILedgerEventLog Events { get; init; } = new MemoryEventLog();
-
-    /// <summary>Persists the highest header that a node in this process has signed.</summary>
-    internal ILedgerBookmark SignedBookmark { get; init; } = new MemoryLedgerBookmark();
-
-    /// <summary>Persists the time of this process's last confirmation in each epoch.</summary>
-    internal ILedgerBookmark ConfirmedBookmark { get; init; } = new MemoryLedgerBookmark();
-
-    /// <summary>The stores for the snapshots that new operators join from, or null to offer no snapshots.</summary>
-    internal EpochSnapshotStores? EpochSnapshots { get; init; }
-
-    /// <summary>How long <see cref="LedgerWakeUps"/> batches blocks that only store blobs.</summary>
-    internal TimeSpan WakeUpPause { get; init; }
-
-    /// <summary>The dependencies that are needed when the committee orders the ledger.</summary>
-    internal ConsensusDependencies Consensus { get; init; } = new();
-
-    /// <summary>The keys that this process can read; null if it has only its own nodes' keys.</summary>
-    internal Walrus.Ledger.Founding.KeyRing? Keys { get; init; }
-
-    /// <summary>The limits on fees and refills.</summary>
-    internal SpendingDependencies Spending { get; init; } = new();
-
-    /// <summary>
-    /// The settings for following another operator's ledger, whose blocks are copied into <see cref="Journal"/>. Null if this process does
-    /// not follow one.
-    /// </summary>
-    internal FollowSettings? Following { get; init; }
-
-    /// <summary>The store for the committee's signatures. The caller must close it.</summary>
-    public required ICheckpointStore Checkpoints { get; init; }
-
-    /// <summary>The network's clock.</summary>
-    public required NetworkClock Clock { get; init; }
-
-    /// <summary>The account of this process.</summary>
-    public required Ed25519Account Account { get; init; }
-
-    /// <summary>The storage nodes in this process.</summary>
-    public required IReadOnlyList<LocalNode> Nodes { get; init; }
-
-    /// <summary>The memory limit for concurrent reads, in bytes. It covers sliver windows and blobs that must be decoded.</summary>
-    public long ReadMemory { get; init; } = MemoryPlan.Current.ReadBytes;
-
-    /// <summary>The folder where blobs are spooled while a node rebuilds its slivers.</summary>
-    public required string SpoolFolder { get; init; }
-}
-
-/// <summary>Extension methods that register the services that the actors depend on.</summary>
-internal static class ActorExtensions
+/// <summary>Registers the services that every process needs, and that its grains depend on.</summary>
+internal static class ActorServices
 {
     /// <summary>Adds a silo's placement, clock, replica and drivers. After them, the process can use the ledger.</summary>
-    public static IServiceCollection AddLedgerActors(this IServiceCollection services, ActorParts parts)
+    public static IServiceCollection AddLedgerActors(this IServiceCollection services, ProcessParts parts)
     {
         // Hosted services start in the order in which these steps add them.
         services.AddGrainCalls();
@@ -150,7 +75,7 @@ internal static class ActorExtensions
         services.AddSingleton<ITypeConverter, ReleasedExceptionNames>();
     }
 
-    private static void AddParts(this IServiceCollection services, ActorParts parts)
+    private static void AddParts(this IServiceCollection services, ProcessParts parts)
     {
         services.AddSingleton(parts);
         services.AddSingleton(parts.Founding);
@@ -159,13 +84,14 @@ internal static class ActorExtensions
         services.AddSingleton(parts.Clock);
         services.AddKeyedSingleton<TimeProvider>(NetworkClock.ServiceKey, parts.Clock);
         services.AddSingleton(new ProcessAccount(parts.Account));
-        services.AddSingleton(new LocalNodes(parts.Nodes));
+        services.AddSingleton(parts.Database);
+        services.AddSingleton(new LocalNodes([.. parts.Nodes.Select(static hosted => hosted.Node)]));
         if (parts.Snapshots is { } snapshots)
             services.AddSingleton(snapshots);
     }
 
     /// <summary>Registers the orderer that this process submits its transactions to.</summary>
-    private static void AddOrderer(this IServiceCollection services, ActorParts parts)
+    private static void AddOrderer(this IServiceCollection services, ProcessParts parts)
     {
         services.AddSingleton(new LedgerSequencerOptions());
         parts.Spending.AddTo(services);
@@ -175,7 +101,7 @@ internal static class ActorExtensions
             services.AddSingleton<ILedgerOrderer, ClusterOrderer>();
     }
 
-    private static LedgerReplica CreateReplica(IServiceProvider services, ActorParts parts)
+    private static LedgerReplica CreateReplica(IServiceProvider services, ProcessParts parts)
     {
         LedgerReplica replica = ActivatorUtilities.CreateInstance<LedgerReplica>(services);
         // Replaying is needed only in a process that both produces blocks and signs them.
@@ -186,7 +112,7 @@ internal static class ActorExtensions
     }
 
     /// <summary>Registers this process's ledger replica and the views on it.</summary>
-    private static void AddReplica(this IServiceCollection services, ActorParts parts)
+    private static void AddReplica(this IServiceCollection services, ProcessParts parts)
     {
         services.AddSingleton(provider => CreateReplica(provider, parts));
         services.AddSingleton(provider =>
@@ -230,10 +156,10 @@ internal static class ActorExtensions
         services.AddHostedService(static provider => provider.GetRequiredService<SnapshotCertifier>());
     }
 
-    private static void AddHealth(this IServiceCollection services, ActorParts parts)
+    private static void AddHealth(this IServiceCollection services, ProcessParts parts)
     {
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<HealthRegistry>(provider, parts.Clock.Underlying));
-        services.AddJob<HealthRegistry>();
+        services.AddSingleton<UnknownProblems>().AddJob<HealthRegistry>();
         services.AddPlacementDirector<SiloPinned, SiloPinnedDirector>();
         // A host that knows the process's roles replaces this default.
         services.AddSingleton(new ProcessIdentity(Environment.MachineName, Roles: [], Accounts: new Dictionary<string, Address>()));
@@ -246,7 +172,7 @@ internal static class ActorExtensions
     }
 
     /// <summary>Registers the storage node clients, which every role needs.</summary>
-    private static void AddNodeClients(this IServiceCollection services, ActorParts parts)
+    private static void AddNodeClients(this IServiceCollection services, ProcessParts parts)
     {
         services.AddSingleton(new BoundedWork());
         services.AddSingleton(provider => new StorageNodeClients(
@@ -257,11 +183,9 @@ internal static class ActorExtensions
         });
         services.AddSingleton(provider => new BlobReader(
             provider.GetRequiredService<StorageNodeClients>(),
-            new MemoryBudget(parts.ReadMemory, parts.Clock.Underlying)
+            new MemoryBudget(MemoryPlan.Current.ReadBytes, parts.Clock.Underlying)
             {
-                // A limit that the host has chosen is strict.
-                MaxOversizedBytes =
-                    parts.ReadMemory == MemoryPlan.Current.ReadBytes ? MemoryPlan.Current.OversizedReadBytes(MemoryPlan.AvailableBytes) : 0,
+                MaxOversizedBytes = MemoryPlan.Current.OversizedReadBytes(MemoryPlan.AvailableBytes),
             },
             provider.GetRequiredService<BoundedWork>(),
             parts.Clock.Underlying,
@@ -288,7 +212,7 @@ internal static class ActorExtensions
     }
 
     /// <summary>Registers the storage challenge services that every process needs, whether or not it hosts a node.</summary>
-    private static void AddChallenges(this IServiceCollection services, ActorParts parts)
+    private static void AddChallenges(this IServiceCollection services, ProcessParts parts)
     {
         services.AddSingleton(provider =>
         {
@@ -310,7 +234,7 @@ internal static class ActorExtensions
         services.AddSingleton<TranscriptGatherer>();
     }
 
-    private static void AddCheckpoints(this IServiceCollection services, ActorParts parts)
+    private static void AddCheckpoints(this IServiceCollection services, ProcessParts parts)
     {
         services.AddSingleton(parts.Checkpoints);
         if (parts.Following is not null)

@@ -5,13 +5,12 @@ using Walrus.Gateway;
 using Walrus.Gateway.Authentication;
 using Walrus.Network.Support.Gateway;
 using Walrus.Network.Support.Gateway.Publishing;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Gateway;
 
 /// <summary>Tests the options that an operator can change.</summary>
 [Collection(GatewayCollection.Name)]
-public sealed class GatewayOptionsTests(GatewayFixture fixture)
+public sealed class GatewaySettingsTests(GatewayFixture fixture)
 {
     private static readonly byte[] Contents = GatewayFixture.Bytes(90, 100);
 

@@ -1,14 +1,12 @@
 using Walrus.Core.Buffers;
-using Walrus.Gateway.Administration;
 using Walrus.Gateway.Authentication;
-using Walrus.Ledger.Accounts;
 
 namespace Walrus.Gateway;
 
 /// <summary>
 /// The operator's settings for a gateway. They are passed as one object from the command line to the code that uses them.
 /// </summary>
-internal record GatewaySettings
+internal sealed record GatewaySettings
 {
     /// <summary>The maximum body size of <c>PUT /v1/blobs</c> in bytes, or null to use the network's blob size limit.</summary>
     public long? MaxBodySize { get; init; }
@@ -44,33 +42,6 @@ internal record GatewaySettings
 
     /// <summary>The host names of collections and sites.</summary>
     internal Websites.SiteHosts Sites { get; init; } = Websites.SiteHosts.Default;
-}
-
-/// <summary>A gateway's settings, with the keys and the folder that its process opened for it.</summary>
-internal sealed record GatewayOptions : GatewaySettings
-{
-    /// <summary>Creates options with the default settings.</summary>
-    public GatewayOptions() { }
-
-    /// <summary>Creates options with the given settings.</summary>
-    public GatewayOptions(GatewaySettings settings) : base(settings) { }
-
-    /// <summary>The account that pays for the blobs stored through this gateway.</summary>
-    public required Ed25519Account Account { get; init; }
-
-    /// <summary>The folder in which request bodies are spooled.</summary>
-    public required string SpoolFolder { get; init; }
-
-    /// <summary>
-    /// The number of bytes of request bodies that may be buffered in memory, in addition to <see cref="GatewaySettings.EncodeMemory"/>.
-    /// </summary>
-    public long SpoolMemory => Math.Max(EncodeMemory / 8, 1);
-
-    /// <summary>The account that funds the faucet, or null to disable the development controls.</summary>
-    public required Ed25519Account? Development { get; init; }
-
-    /// <summary>The token for the admin API, or null to disable that API.</summary>
-    public AdminToken? AdminToken { get; init; }
 }
 
 /// <summary>Limits on a gateway's concurrent work.</summary>
