@@ -4,11 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Health;
 using Walrus.Core.Messages;
-using Walrus.Gateway.Payments;
-using Walrus.Grains;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Parts;
-using Walrus.Hosting.Transport;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Committees;
 using Walrus.Ledger.Transactions;
@@ -145,7 +142,7 @@ public sealed class ProblemTests : IAsyncLifetime
 
         HealthRegistry registry = CreateBoard();
         LedgerScrub scrub = new(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLoggerFactory.Instance);
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance);
         await scrub.StepAsync(Cancel);
         Assert.Equal("journal_damaged", NamesOn(registry));
         Assert.Contains(segment, Assert.Single(registry.Check()).Reason, StringComparison.Ordinal);
@@ -166,7 +163,7 @@ public sealed class ProblemTests : IAsyncLifetime
         left = errors;
 
         await new LedgerScrub(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLoggerFactory.Instance)
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance)
             .StepAsync(Cancel);
 
         Assert.Equal(problem, NamesOn(registry));
@@ -189,7 +186,7 @@ public sealed class ProblemTests : IAsyncLifetime
 
         Task StartScrubAsync(int hours) => new LedgerScrub(
             journal, _network.Ledger, new ScrubPlan(1 << 30), new ShiftedClock(TimeSpan.FromHours(hours)), registry,
-            NullLoggerFactory.Instance, note).StepAsync(Cancel);
+            NullLogger<LedgerScrub>.Instance, note).StepAsync(Cancel);
     }
 
     [Fact]
@@ -205,7 +202,7 @@ public sealed class ProblemTests : IAsyncLifetime
         HealthRegistry registry = CreateBoard();
 
         await new LedgerScrub(
-            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLoggerFactory.Instance, note)
+            journal, _network.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, registry, NullLogger<LedgerScrub>.Instance, note)
             .StepAsync(Cancel);
 
         Assert.Equal("journal_damaged", NamesOn(registry));
@@ -238,18 +235,7 @@ public sealed class ProblemTests : IAsyncLifetime
     {
         HealthRegistry registry = CreateBoard();
         NetworkClock clock = new(TimeProvider.System, Services.GetRequiredService<NetworkClock>().GetUtcNow() + behind);
-        ActorParts own = Services.GetRequiredService<ActorParts>();
-        ProcessParts parts = new()
-        {
-            Founding = own.Founding,
-            Journal = own.Journal,
-            Checkpoints = own.Checkpoints,
-            Clock = clock,
-            Transport = Services.GetRequiredService<INodeTransport>(),
-            Nodes = [],
-            Account = own.Account,
-            Gateway = new GatewayParts { SpoolFolder = own.SpoolFolder, Vouchers = new MemoryVoucherStore() },
-        };
+        ProcessParts parts = Services.GetRequiredService<ProcessParts>() with { Clock = clock, Nodes = [], S3 = null };
         await ActivatorUtilities.CreateInstance<ProcessProblems>(Services, registry, clock, parts).StartAsync(Cancel);
         return NamesOn(registry);
     }
