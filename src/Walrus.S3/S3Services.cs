@@ -47,7 +47,6 @@ internal static class S3Services
 
     private static void AddCatalog(this IServiceCollection services, S3Setup setup)
     {
-        services.AddSingleton<UpgradeGate>();
         services.AddSingleton<CatalogDatabase>();
         services.AddSingleton<ProgressTable>();
         services.AddSingleton<ChangeGate>();

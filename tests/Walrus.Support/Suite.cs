@@ -55,7 +55,7 @@ public enum Suite
     /// <summary>Tests of independent operators under attack by outsiders.</summary>
     Strangers,
 
-    /// <summary>Rolling upgrades from the last two releases, and feature votes and clients with older ones.</summary>
+    /// <summary>Rolling upgrades from the last release, its clients, and the refusal to run beside an older one.</summary>
     Upgrades,
 
     /// <summary>Tests that publish large folders and real web builds, and renew them over many epochs.</summary>

@@ -135,10 +135,10 @@ test('a compact blob is not the root of a collection', async () => {
   await failure(gateway.client().collections.open(add(gateway, bytes)), 'InvalidCollection', /is compact/);
 });
 
-test('an earlier gateway and an unknown encoding are refused before anything is sent', async () => {
+test('an encoding that the network has not adopted and an unknown one are refused before anything is sent', async () => {
   const walrus = new MemoryGateway().client();
-  await failure(walrus.store('a', { encoding: 'compact' }), 'Refused', /release 1.4/);
-  await failure(walrus.collections.publish({ a: 'a' }, { encoding: 'compact' }), 'Refused', /release 1.4/);
+  await failure(walrus.store('a', { encoding: 'compact' }), 'Refused', /has adopted compact blobs/);
+  await failure(walrus.collections.publish({ a: 'a' }, { encoding: 'compact' }), 'Refused', /has adopted compact blobs/);
   await assert.rejects(walrus.store('a', { encoding: 'Compact' as never }), /'full', 'balanced' or 'compact'/);
   await assert.rejects(walrus.collections.publish({ a: 'a' }, { encoding: 'RS2' as never }), /'full', 'balanced' or 'compact'/);
 });

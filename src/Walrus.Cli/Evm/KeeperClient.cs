@@ -31,7 +31,7 @@ internal sealed class KeeperClient(Gateway gateway, CancellationToken cancellati
 
     /// <summary>
     /// Gets the keeper's plan for an endowment. Returns null if the endowment has another keeper, or if this keeper is waiting for
-    /// finality, cannot reach the chain, or runs release 1.1.
+    /// finality or cannot reach the chain.
     /// </summary>
     public async Task<KeeperEndowmentBody?> FindPlanAsync(Deployment deployment, ChosenEndowment endowment)
     {

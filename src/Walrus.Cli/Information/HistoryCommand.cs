@@ -28,7 +28,7 @@ internal static class HistoryCommand
             uint? wanted = parsed.GetValue(epoch);
             string path = wanted is null ? "/v1/network/history" : $"/v1/network/history?epoch={wanted}";
             HistoryBody history = server.Ask(parsed, (gateway, cancellationToken) =>
-                ServerChoice.ReadAsync<HistoryBody>(gateway, path, "walrus status", cancellationToken));
+                gateway.Ledger.GetJsonAsync(path, ApiJson.Read<HistoryBody>, cancellationToken));
             if (wanted is { } number)
                 history = history with { Incidents = Array.FindAll(history.Incidents, incident => incident.Touches(number)) };
             console.Write(new Report(output => Write(output, history, wanted), json => ApiJson.Write(json, history)), parsed.WantsJson());

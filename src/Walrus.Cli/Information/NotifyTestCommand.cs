@@ -61,7 +61,7 @@ internal static class NotifyTestCommand
             "NO_NOTIFY_URL" => new("The server has no URL for messages.", "Set Walrus__NotifyUrl or --notify-url, and restart it."),
             "MESSAGE_NOT_ACCEPTED" => new(
                 $"The receiver did not accept the test message. {error.Message}", "Check --notify-url, and that the server can reach it."),
-            _ => new($"The server returned {(int)code}.", "Check that --url names a gateway. Releases up to 1.5 send no messages."),
+            _ => new($"The server returned {(int)code}.", "Check that --url names a gateway."),
         };
     }
 }

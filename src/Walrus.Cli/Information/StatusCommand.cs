@@ -24,7 +24,7 @@ internal static class StatusCommand
         command.SetAction(parsed =>
         {
             NetworkStatusBody status = server.Ask(parsed, static (gateway, cancellationToken) =>
-                ServerChoice.ReadAsync<NetworkStatusBody>(gateway, "/v1/network/status", "walrus health", cancellationToken));
+                gateway.Ledger.GetJsonAsync("/v1/network/status", ApiJson.Read<NetworkStatusBody>, cancellationToken));
             Action<TextWriter, NetworkStatusBody> write = parsed.Has(jobs) ? WriteJobs : Write;
             Report report = new(output => write(output, status), json => ApiJson.Write(json, status));
             console.Write(report, parsed.WantsJson());
@@ -88,7 +88,7 @@ internal static class StatusCommand
         }
 
         processes.WriteTo(output);
-        WriteOutlook(output, status.Outlook);
+        WriteOutlook(output, status.Outlook ?? []);
         WriteProblems(output, status);
     }
 
@@ -115,15 +115,9 @@ internal static class StatusCommand
             output.WriteLine($"{disk.Name} at {disk.Folder?.AsName()} is {disk.DescribeDevice()}.".Visible());
     }
 
-    private static void WriteOutlook(TextWriter output, OutlookBody[]? outlook)
+    private static void WriteOutlook(TextWriter output, OutlookBody[] outlook)
     {
         output.WriteLine();
-        if (outlook is null)
-        {
-            output.WriteLine("The gateway runs a release before 1.2, so it cannot say what runs out first.");
-            return;
-        }
-
         TextTable table = new("OUTLOOK", "RUNS OUT", "STATE");
         foreach (OutlookBody entry in outlook)
             table.Add(entry.Title, entry.DescribeTimeLeft() + entry.DescribeDate(), entry.State);
@@ -151,15 +145,12 @@ internal static class StatusCommand
         table.WriteTo(output);
 
         foreach (ProcessStatusBody process in status.Processes.Where(static process => process.Jobs is null))
-        {
-            string cause = process.Answers ? "runs a release before 1.2" : "does not answer";
-            output.WriteLine($"{process.Name} {cause}, so its jobs are not listed.".Visible());
-        }
+            output.WriteLine($"{process.Name} does not answer, so its jobs are not listed.".Visible());
     }
 
     private static void WriteProblems(TextWriter output, NetworkStatusBody status)
     {
-        IReadOnlyList<(string Where, string What)> problems = status.ListProblems(status.Outlook is null ? null : Problems.RunningOut);
+        IReadOnlyList<(string Where, string What)> problems = status.ListProblems(Problems.RunningOut);
         string[] warnings = status.Warnings ?? [];
         string[] proofs = [.. DescribeProofs(status)];
         if (problems.Count + warnings.Length + proofs.Length > 0)

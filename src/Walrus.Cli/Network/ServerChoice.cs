@@ -1,11 +1,8 @@
 using System.CommandLine;
-using System.Net;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Files;
 using Walrus.Client.Http;
-using Walrus.Client.Json;
-using Walrus.Client.Ledger;
 
 namespace Walrus.Cli.Network;
 
@@ -17,23 +14,6 @@ internal sealed class ServerChoice(CommandConsole console)
     private readonly Option<string> _data =
         new Option<string>("--data") { Description = "Data folder of `walrus serve`.", HelpName = "DIR" }
             .Accept(static text => text.Length > 0, "a folder");
-
-    /// <summary>Reads a report of the gateway that earlier releases may lack.</summary>
-    /// <param name="fallback">The command to use with such a gateway.</param>
-    public static async Task<T> ReadAsync<T>(Gateway gateway, string path, string fallback, CancellationToken cancellationToken)
-        where T : class
-    {
-        try
-        {
-            return await gateway.Ledger.GetJsonAsync(path, ApiJson.Read<T>, cancellationToken);
-        }
-        catch (LedgerApiException exception) when (exception.Code == HttpStatusCode.NotFound)
-        {
-            // This fails with its own message if the server is not a gateway.
-            await gateway.Ledger.GetInfoAsync(cancellationToken);
-            throw new CommandFailedException("The gateway runs a release without this report.", $"Upgrade it, or use `{fallback}`.");
-        }
-    }
 
     public void AddTo(Command command)
     {

@@ -75,7 +75,7 @@ internal sealed class NodeOperator(Gateway gateway, KeyRing keys, string? folder
             : throw new CommandFailedException("The gateway and the database belong to different networks.", "Check --url or WALRUS_URL.");
     }
 
-    public Task<ShardMarket> ReadMarketAsync(CancellationToken cancellationToken) => ShardMarket.RequireAsync(Ledger, cancellationToken);
+    public Task<ShardMarket> ReadMarketAsync(CancellationToken cancellationToken) => ShardMarket.ReadAsync(Ledger, cancellationToken);
 
     /// <summary>
     /// Like <see cref="ReadMarketAsync"/>, but first waits for an imminent committee selection to finish. A selection between a command's

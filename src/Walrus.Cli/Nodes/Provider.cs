@@ -45,7 +45,7 @@ internal static class ProviderCommand
         });
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            ShardMarket market = await ShardMarket.RequireAsync(gateway.Ledger, cancellationToken);
+            ShardMarket market = await ShardMarket.ReadAsync(gateway.Ledger, cancellationToken);
             if (parsed.GetValue(wallet) is null)
             {
                 NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);

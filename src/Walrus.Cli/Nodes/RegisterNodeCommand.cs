@@ -71,7 +71,7 @@ internal static class RegisterNodeCommand
                 (ushort)parsed.Number(commission, 0),
                 votes.Change(parsed, new NodeVotes(network.StoragePrice, network.WritePrice, network.ReadPrice, capacity)));
             ObjectId node = await SubmitAsync(new AccountSession(gateway, account), order, cancellationToken);
-            ulong? least = (await ShardMarket.FindAsync(gateway.Ledger, cancellationToken))?.MinStakeFor(node, shards: 1);
+            ulong? least = (await ShardMarket.ReadAsync(gateway.Ledger, cancellationToken)).MinStakeFor(node, shards: 1);
             console.Write(ToReport(node, profile, keys.AccountFile(nodeName)!, least), parsed.WantsJson());
         }));
         return command;

@@ -38,9 +38,7 @@ internal static class RehearseCommand
 
     private static async Task<FieldReport> RehearseAsync(HttpClient http, string node, string? token, CancellationToken cancellationToken)
     {
-        // Gateways before release 1.5 know only the route with an index, which needs the token.
-        bool isIndex = token is not null && node.Length > 0 && node.All(char.IsAsciiDigit);
-        string path = isIndex ? $"admin/v1/nodes/{node}/rehearse" : $"admin/v1/rehearsals/{Uri.EscapeDataString(node)}";
+        string path = $"admin/v1/rehearsals/{Uri.EscapeDataString(node)}";
         using HttpRequestMessage request =
             new(HttpMethod.Post, path) { Headers = { Authorization = token is null ? null : new("Bearer", token) } };
         try
@@ -66,11 +64,7 @@ internal static class RehearseCommand
             return AdminTokenOption.Refusal(token);
         string reason = ErrorEnvelope.TryParse(body, (int)code, out ErrorEnvelope? envelope) ? envelope.Message
             : body.Length == 0 ? "nothing" : Encoding.UTF8.GetString(body);
-        return new(
-            $"The gateway returned {(int)code}: {reason}",
-            token is null
-                ? "Check the node's name. A gateway before release 1.5 needs the node's index, and --admin-token-file."
-                : "Check the node's index, and that the gateway was started with --admin-token-file.");
+        return new($"The gateway returned {(int)code}: {reason}", "Check the node's name or index.");
     }
 
     private static FieldReport Describe(JsonElement report)

@@ -115,7 +115,7 @@ internal sealed class RestoreCommand(CommandConsole console)
     {
         while (await Task.WhenAny(restoring, Task.Delay(ProgressPeriod, console.Clock, CancellationToken.None)) != restoring)
         {
-            // Errors are ignored: a server of an earlier release does not report progress, and any other failure also ends the restore.
+            // An error is ignored, because whatever has caused it also ends the restore, which reports it.
             Task<S3RestoreBody> asking = ask();
             if (await Task.WhenAny(restoring, asking) == asking && asking.IsCompletedSuccessfully)
                 await console.Error.WriteLineAsync(describe((await asking).Rows));

@@ -79,7 +79,7 @@ internal sealed class RewindCommand(CommandConsole console)
         async Task<S3RewindBody> CountAsync(S3RewindBody step)
         {
             step = await s3.CountRewindAsync(bucket, step, cancellationToken, parsed.Has(_onlyDeleted), lists: keys is not null);
-            keys?.AddRange(step.Listed ?? throw new S3ClientException("UpgradeIncomplete", "--list needs release 1.6 in every process."));
+            keys?.AddRange(step.Listed!);
             return step;
         }
     }

@@ -150,7 +150,6 @@ internal static class S3Command
         "SnapshotIsUsable" => "Run `walrus s3 restore` without --discard-snapshot.",
         "NoSuchLockRecord" => "Name the buckets.key that locked the versions with --old-key.",
         "ClockIsAhead" => "If the clock is right, wait. Otherwise, correct it.",
-        "UpgradeIncomplete" => "`walrus status` lists the processes.",
         "MalformedPolicy" => "Correct the policy, and run the command again.",
         "NoSuchHold" => "`walrus s3 status` shows the holds.",
         "RewindRefused" => "`walrus s3 status` shows how far back each bucket with undo reaches.",

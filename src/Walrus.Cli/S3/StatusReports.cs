@@ -6,7 +6,7 @@ using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
-/// <summary>Formats the output of <c>walrus s3 status</c> and <c>walrus s3 bucket list</c>. Older servers send no sizes.</summary>
+/// <summary>Formats the output of <c>walrus s3 status</c> and <c>walrus s3 bucket list</c>.</summary>
 internal static class StatusReports
 {
     public static Report ListBuckets(S3BucketBody[] buckets)
@@ -59,16 +59,13 @@ internal static class StatusReports
     {
         text.Add("objects", Count(Sum(static bucket => bucket.Size?.Objects), Sum(static bucket => bucket.Size?.Bytes)))
             .Add("old versions", Count(Sum(static bucket => bucket.Size?.OldVersions), Sum(static bucket => bucket.Size?.OldBytes)))
-            .Add("open uploads", Count(Sum(static bucket => bucket.OpenUploads), Sum(static bucket => bucket.UploadBytes)));
-        if (status.FreeingBytes is { } freeing)
-        {
-            text.Add("in full blobs", Size(Sum(static bucket => bucket.Space?.FullBytes)))
-                .Add("in balanced blobs", Size(Sum(static bucket => bucket.Space?.BalancedBytes)))
-                .Add("in compact blobs", Size(Sum(static bucket => bucket.Space?.CompactBytes)))
-                .Add("on disk", status.DiskBytes is { } onDisk ? $"about {Size(onDisk)}" : null)
-                .Add("capacity charged", Size(Sum(static bucket => bucket.Space?.ChargedBytes)))
-                .Add("about to be freed", Size(freeing));
-        }
+            .Add("open uploads", Count(Sum(static bucket => bucket.OpenUploads), Sum(static bucket => bucket.UploadBytes)))
+            .Add("in full blobs", Size(Sum(static bucket => bucket.Space?.FullBytes)))
+            .Add("in balanced blobs", Size(Sum(static bucket => bucket.Space?.BalancedBytes)))
+            .Add("in compact blobs", Size(Sum(static bucket => bucket.Space?.CompactBytes)))
+            .Add("on disk", $"about {Size(status.DiskBytes)}")
+            .Add("capacity charged", Size(Sum(static bucket => bucket.Space?.ChargedBytes)))
+            .Add("about to be freed", Size(status.FreeingBytes));
 
         string balanced = room.BalancedBytes is { } fits ? $", or {Size(fits)} in balanced ones" : "";
         text.Add("capacity left", $"{Size(status.FreeBytes)} unsold, {Size(status.ReusableBytes)} reusable")

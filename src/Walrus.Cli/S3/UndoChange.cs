@@ -37,17 +37,16 @@ internal static class UndoChange
             throw new CommandFailedException("The new period was not confirmed.", "Nothing was changed.");
     }
 
-    private static string DescribeShortening(S3UndoBody before, TimeSpan period, long count, long? outlived)
+    private static string DescribeShortening(S3UndoBody before, TimeSpan period, long count, long outlived)
     {
         TimeSpan old = TimeSpan.FromSeconds(before.Seconds);
         string change = $"The period shrinks from {HumanText.Duration(old)} to {HumanText.Duration(period)}.";
         string all = HumanText.Count(count, "old version");
         return outlived switch
         {
-            null => $"{change} Up to {all} will go at once",
             0 => $"{change} The bucket's {all} will go after that time",
             _ when outlived >= count => $"{change} The bucket's {all} will go at once",
-            _ => $"{change} Of the bucket's {all}, {HumanText.Number(outlived.Value)} will go at once and the others after that time",
+            _ => $"{change} Of the bucket's {all}, {HumanText.Number(outlived)} will go at once and the others after that time",
         };
     }
 }

@@ -48,18 +48,16 @@ internal static class VerifyKeysCommand
     {
         private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
-        private long? _total, _shownAt;
+        private long _total;
+        private long? _shownAt;
 
         public void Show(S3VerifiedBody line)
         {
-            // An older server ignores the request to read the content, but still reports success. Such a server sends no total, so fail if
-            // the total is missing.
-            _total ??= line.TotalBytes
-                ?? throw new CommandFailedException("The server cannot read the content for this check.", "Upgrade it, or omit --read.");
+            _total = line.TotalBytes ?? _total;
             if (line.ReadBytes is not { } read || (_shownAt is { } shown && console.Clock.GetElapsedTime(shown) < Period))
                 return;
             _shownAt = console.Clock.GetTimestamp();
-            console.Error.WriteLine($"Read {HumanText.Size(read)} of about {HumanText.Size(_total.Value)}");
+            console.Error.WriteLine($"Read {HumanText.Size(read)} of about {HumanText.Size(_total)}");
         }
     }
 }

@@ -29,7 +29,7 @@ internal static class FundSubsidyCommand
                 uint most = (await ledger.GetInfoAsync(cancellationToken)).MaxEpochsAhead;
                 if (subsidy.Epochs > most)
                     throw new CommandFailedException($"A subsidy can cover at most {most} epochs.", "Nothing was spent.");
-                bool isEmpty = (await ShardMarket.FindAsync(ledger, cancellationToken))?.Body.UsedBytes.Value == 0;
+                bool isEmpty = (await ShardMarket.ReadAsync(ledger, cancellationToken)).Body.UsedBytes.Value == 0;
                 uint first = (await session.SubmitAsync([subsidy], cancellationToken)).Event<SubsidyAdded>().Epoch.Value;
                 if (isEmpty)
                     console.Error.WriteLine("Note: the network stores nothing. It pays no rewards until it stores a blob.");

@@ -14,7 +14,7 @@ internal static class ListNodesCommand
         new Command("list-nodes", "Compares the storage nodes by yield, proofs, commission and stake.")
             .Asks(console, static async (gateway, _, cancellationToken) =>
             {
-                YieldsBody yields = await HolderRoutes.RequireAsync(gateway.Ledger.GetYieldsAsync(cancellationToken));
+                YieldsBody yields = await gateway.Ledger.GetYieldsAsync(cancellationToken);
                 return new Report(output => WriteText(output, yields), json => ApiJson.Write(json, yields));
             });
 

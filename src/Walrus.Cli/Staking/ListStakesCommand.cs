@@ -1,11 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.Json;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Json;
-using Walrus.Client.Ledger;
 using Walrus.Client.Text;
 
 namespace Walrus.Cli.Staking;
@@ -32,18 +30,7 @@ internal sealed class ListStakesCommand(CommandConsole console)
             if (result.GetResult(_stakedOnly) is not null && result.GetResult(_withdrawingOnly) is not null)
                 result.AddError($"Give either {_stakedOnly.Name} or {_withdrawingOnly.Name}.");
         });
-        return command.Signs(console, async (session, parsed, cancellationToken) =>
-        {
-            try
-            {
-                return await ListAsync(session, parsed, cancellationToken);
-            }
-            catch (LedgerApiException ex) when (HolderRoutes.AreMissing(ex))
-            {
-                console.Error.WriteLine("Note: this gateway runs an earlier release, which does not report earnings.");
-                return await ListObjectsAsync(session, parsed, cancellationToken);
-            }
-        });
+        return command.Signs(console, ListAsync);
     }
 
     private static void WriteText(TextWriter output, List<StakeBody> stakes, bool byEpoch)
@@ -84,19 +71,9 @@ internal sealed class ListStakesCommand(CommandConsole console)
             await session.Gateway.Ledger.ListStakesAsync(session.Account.Address, before, cancellationToken).ToListAsync(cancellationToken);
         if (stakes.Count == 0)
             console.Error.WriteLine($"Note: account {session.Account.Address} has no stakes.");
-        stakes.RemoveAll(stake => IsHidden(parsed, isLeaving: stake.WithdrawEpoch is not null));
+        stakes.RemoveAll(stake => parsed.Has(stake.WithdrawEpoch is null ? _withdrawingOnly : _stakedOnly));
         return new Report(
             output => WriteText(output, stakes, byEpoch: parsed.Has(_byEpoch) || before is not null),
             json => ApiJson.Write(json, stakes.ToArray()));
     }
-
-    private async Task<IReport> ListObjectsAsync(AccountSession session, ParseResult parsed, CancellationToken cancellationToken)
-    {
-        List<JsonElement> stakes = await session.Owned.GetAsync(StakeSelection.StakeType, cancellationToken)
-            .Select(static stake => stake.Fields).ToListAsync(cancellationToken);
-        stakes.RemoveAll(stake => IsHidden(parsed, StakeTable.IsLeaving(stake)));
-        return await StakeTable.CreateAsync(session.Gateway.Ledger, stakes, cancellationToken);
-    }
-
-    private bool IsHidden(ParseResult parsed, bool isLeaving) => parsed.Has(isLeaving ? _stakedOnly : _withdrawingOnly);
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Text;
@@ -24,23 +23,8 @@ internal sealed class ShardMarket(StakingBody body)
     public string When => $"in about {HumanText.Duration(TimeSpan.FromSeconds(Math.Ceiling(body.EffectiveInMs / 1000.0)))}, "
         + $"when epoch {body.EffectiveEpoch} begins";
 
-    /// <summary>Reads the nodes from the gateway. Returns null if the gateway runs a release that does not list them.</summary>
-    public static async Task<ShardMarket?> FindAsync(LedgerClient ledger, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return new ShardMarket(await ledger.GetJsonAsync("/v1/ledger/nodes", ApiJson.Read<StakingBody>, cancellationToken));
-        }
-        catch (LedgerApiException ex) when (ex.Code == HttpStatusCode.NotFound)
-        {
-            return null;
-        }
-    }
-
-    /// <exception cref="CommandFailedException">The gateway does not list the nodes.</exception>
-    public static async Task<ShardMarket> RequireAsync(LedgerClient ledger, CancellationToken cancellationToken) =>
-        await FindAsync(ledger, cancellationToken) ?? throw new CommandFailedException(
-            "This server does not list the storage nodes.", "Check that --url is a gateway, and upgrade it if it runs an earlier release.");
+    public static async Task<ShardMarket> ReadAsync(LedgerClient ledger, CancellationToken cancellationToken) =>
+        new(await ledger.GetJsonAsync("/v1/ledger/nodes", ApiJson.Read<StakingBody>, cancellationToken));
 
     /// <summary>Predicts the number of shards that each staked node will have after the next selection.</summary>
     public Dictionary<ObjectId, int> Forecast()

@@ -122,8 +122,7 @@ internal static class StakeCommands
     /// </summary>
     private static async Task<string[]> DescribeGainsAsync(LedgerClient ledger, WalStaked[] staked, CancellationToken cancellationToken)
     {
-        if (await ShardMarket.FindAsync(ledger, cancellationToken) is not { } market)
-            return [];
+        ShardMarket market = await ShardMarket.ReadAsync(ledger, cancellationToken);
         return
         [
             .. from node in market.Nodes

@@ -11,8 +11,8 @@ internal static class StakeTable
 {
     public static async Task<IReport> CreateAsync(LedgerClient ledger, List<JsonElement> stakes, CancellationToken cancellationToken)
     {
-        Dictionary<string, string> names = (await ShardMarket.FindAsync(ledger, cancellationToken))?.Nodes
-            .ToDictionary(static node => $"{node.Id}", static node => node.Name) ?? [];
+        Dictionary<string, string> names = (await ShardMarket.ReadAsync(ledger, cancellationToken)).Nodes
+            .ToDictionary(static node => $"{node.Id}", static node => node.Name);
         return new Report(output => WriteText(output, stakes, names), json =>
         {
             json.WriteStartArray();
@@ -22,7 +22,7 @@ internal static class StakeTable
         });
     }
 
-    public static bool IsLeaving(JsonElement stake) => Text(stake, "withdrawEpoch").Length > 0;
+    private static bool IsLeaving(JsonElement stake) => Text(stake, "withdrawEpoch").Length > 0;
 
     private static void WriteText(TextWriter output, List<JsonElement> stakes, Dictionary<string, string> names)
     {

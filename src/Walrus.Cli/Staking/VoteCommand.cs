@@ -37,7 +37,7 @@ internal static class VoteCommand
         });
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            ProposalsBody open = await HolderRoutes.RequireAsync(gateway.Ledger.GetProposalsAsync(cancellationToken));
+            ProposalsBody open = await gateway.Ledger.GetProposalsAsync(cancellationToken);
             if (parsed.GetValue(proposal) is not { } id)
                 return new Report(output => WriteList(output, open), json => ApiJson.Write(json, open));
             ProposalBody chosen = open.Proposals.FirstOrDefault(known => known.Id == ObjectId.Parse(id))

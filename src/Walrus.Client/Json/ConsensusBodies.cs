@@ -13,7 +13,7 @@ namespace Walrus.Client.Json;
 /// The most recently decided blocks that this process observed, newest first. The list holds at most 100 blocks.
 /// </param>
 /// <param name="DoubleVotes">The evidence against each node that has voted twice, from the latest epoch in which it did.</param>
-/// <param name="PoolPercent">How full this process's pool of pending transactions is. Release 1.0 does not report it.</param>
+/// <param name="PoolPercent">How full this process's pool of pending transactions is.</param>
 internal sealed record ConsensusBody(
     ulong Height, int Round, string Proposer, bool IsStalled, int FewestToHalt, ConsensusMemberBody[] Members,
     DecidedBlockBody[] RecentBlocks, DoubleVoteBody[] DoubleVotes, [AlwaysSent] int? PoolPercent = null);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Net;
 using Walrus.Client.Json;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Bcs;
@@ -17,9 +16,6 @@ internal sealed class LedgerSource(HttpClient http)
 
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
-    private const int SingleBlocks = 8;
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
-
     public Uri Url => http.BaseAddress!;
 
     public LedgerClient Ledger { get; } = new(http);
@@ -34,19 +30,9 @@ internal sealed class LedgerSource(HttpClient http)
 
     /// <summary>Gets blocks, starting at a height. If that is the next block to be produced, the source waits for it.</summary>
     /// <exception cref="LedgerApiException">The source is unreachable or rejected the request. Every method can throw this.</exception>
-    public async Task<BlockRange> GetBlocksAsync(ulong from, int limit, TimeSpan wait, CancellationToken cancellationToken)
-    {
-        try
-        {
-            string path = LedgerClient.Path($"/v1/ledger/blocks?from={from}&limit={limit}&wait={(int)wait.TotalSeconds}");
-            return await Ledger.GetBcsAsync<BlockRange>(path, cancellationToken).ConfigureAwait(false);
-        }
-        catch (LedgerApiException ex)
-            when (ex is { Code: HttpStatusCode.NotFound or HttpStatusCode.MisdirectedRequest, Reason: not NotKept })
-        {
-            return await PollAsync(from, limit, wait, cancellationToken).ConfigureAwait(false);
-        }
-    }
+    public Task<BlockRange> GetBlocksAsync(ulong from, int limit, TimeSpan wait, CancellationToken cancellationToken) =>
+        Ledger.GetBcsAsync<BlockRange>(
+            LedgerClient.Path($"/v1/ledger/blocks?from={from}&limit={limit}&wait={(int)wait.TotalSeconds}"), cancellationToken);
 
     /// <summary>Gets the header of the source's last block.</summary>
     public async Task<BlockHeader> GetHeadAsync(CancellationToken cancellationToken) =>
@@ -75,22 +61,6 @@ internal sealed class LedgerSource(HttpClient http)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, LedgerClient.Path($"/v1/ledger/snapshots/{height}"));
         return await Ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Gets blocks by polling. Gateways of earlier releases serve one block at a time, and do not wait for new blocks.</summary>
-    private async Task<BlockRange> PollAsync(ulong from, int limit, TimeSpan wait, CancellationToken cancellationToken)
-    {
-        ulong head = (await Ledger.GetInfoAsync(cancellationToken).ConfigureAwait(false)).HeadHeight;
-        for (; head + 1 == from && wait > TimeSpan.Zero; wait -= PollInterval)
-        {
-            await Task.Delay(PollInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-            head = (await Ledger.GetInfoAsync(cancellationToken).ConfigureAwait(false)).HeadHeight;
-        }
-
-        int count = head < from ? 0 : (int)Math.Min(head - from + 1, (ulong)Math.Min(limit, SingleBlocks));
-        IEnumerable<ulong> heights = Enumerable.Range(0, count).Select(i => from + (ulong)i).Append(head);
-        Block[] blocks = await Task.WhenAll(heights.Select(at => Ledger.GetBlockAsync(at, cancellationToken))).ConfigureAwait(false);
-        return new BlockRange(blocks[^1].Header, [.. blocks[..^1]]);
     }
 }
 

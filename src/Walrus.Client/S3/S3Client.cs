@@ -151,7 +151,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         return ReadJson(body, S3Json.Default.S3ExtentBodyArray, static _ => true);
     }
 
-    /// <summary>Reads the stored bytes of one extent of any size. Servers before release 1.3 lack this call.</summary>
+    /// <summary>Reads the stored bytes of one extent of any size.</summary>
     public async Task<byte[]> ReadExtentAsync(long id, long length, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Get, $"/_walrus/extents/{id}");
@@ -207,62 +207,42 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
         Dictionary<string, string> headers = new() { ["x-amz-acl"] = isPublic ? "public-read" : "private" };
         if (encoding is not null)
             headers[S3Extensions.EncodingHeader] = encoding;
-        if (encoding is not (null or "full"))
-            await RequireEncodingsAsync(cancellationToken);
         if (undo is { } period)
-        {
-            await RequireUndoAsync(cancellationToken);
             headers[UndoPeriod.Header] = UndoPeriod.Format(period);
-        }
 
         using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Put, PathOf(bucket), headers: headers);
         RequireEmpty(await SendAsync(request, RequestTimeout, cancellationToken));
     }
 
     /// <summary>Starts the conversion of a bucket. Show <see cref="S3Extensions.EncodingWarning"/> to the user.</summary>
-    public async Task SetEncodingAsync(string bucket, string encoding, CancellationToken cancellationToken)
-    {
-        await RequireEncodingsAsync(cancellationToken);
+    public async Task SetEncodingAsync(string bucket, string encoding, CancellationToken cancellationToken) =>
         RequireEmpty(await SendAsync(HttpMethod.Put, $"/_walrus/encodings{PathOf(bucket)}", [("encoding", encoding)], cancellationToken));
-    }
 
     /// <summary>Sets how long a bucket keeps its old versions. Zero turns undo off.</summary>
-    public async Task SetUndoAsync(string bucket, TimeSpan period, CancellationToken cancellationToken)
-    {
-        await RequireUndoAsync(cancellationToken);
-        RequireEmpty(
-            await SendAsync(HttpMethod.Put, $"/_walrus/undo{PathOf(bucket)}", [("period", UndoPeriod.Format(period))], cancellationToken));
-    }
+    public async Task SetUndoAsync(string bucket, TimeSpan period, CancellationToken cancellationToken) => RequireEmpty(
+        await SendAsync(HttpMethod.Put, $"/_walrus/undo{PathOf(bucket)}", [("period", UndoPeriod.Format(period))], cancellationToken));
 
-    /// <summary>Counts the old versions that this undo period would let go at once. Returns null if the server is too old.</summary>
-    public async Task<long?> CountOutlivedAsync(string bucket, TimeSpan period, CancellationToken cancellationToken)
+    /// <summary>Counts the old versions that this undo period would let go at once.</summary>
+    public async Task<long> CountOutlivedAsync(string bucket, TimeSpan period, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request =
             _signer.CreateRequest(HttpMethod.Get, $"/_walrus/undo{PathOf(bucket)}", new() { ["period"] = UndoPeriod.Format(period) });
-        try
-        {
-            byte[] body = await SendAsync(request, PageTimeout, cancellationToken);
-            return ReadJson(body, S3Json.Default.S3OutlivedBody, static _ => true).OldVersions;
-        }
-        catch (S3ClientException ex) when (ex.Code == "MethodNotAllowed")
-        {
-            return null;
-        }
+        byte[] body = await SendAsync(request, PageTimeout, cancellationToken);
+        return ReadJson(body, S3Json.Default.S3OutlivedBody, static _ => true).OldVersions;
     }
 
     /// <summary>Deletes a version for good, even if undo keeps it.</summary>
     public async Task DeleteVersionAsync(string bucket, string key, string version, CancellationToken cancellationToken)
     {
         (string, string?)[] query = [("key", key), ("versionId", version)];
-        RequireEmpty(await RequireRouteAsync(SendAsync(HttpMethod.Delete, $"/_walrus/versions{PathOf(bucket)}", query, cancellationToken)));
+        RequireEmpty(await SendAsync(HttpMethod.Delete, $"/_walrus/versions{PathOf(bucket)}", query, cancellationToken));
     }
 
     /// <summary>Checks that a bucket can be rewound, and fixes the moment. This changes nothing.</summary>
-    public async Task<S3RewindBody> BeginRewindAsync(string bucket, S3RewindOrder order, CancellationToken cancellationToken)
+    public Task<S3RewindBody> BeginRewindAsync(string bucket, S3RewindOrder order, CancellationToken cancellationToken)
     {
-        await RequireUndoAsync(cancellationToken);
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3RewindOrder);
-        return await PostRewindAsync(PathOf(bucket), query: [], body, cancellationToken);
+        return PostRewindAsync(PathOf(bucket), query: [], body, cancellationToken);
     }
 
     /// <summary>Counts what a rewind would change among the next keys.</summary>
@@ -371,15 +351,7 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
     {
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(order, S3Json.Default.S3KeyOrder);
         using HttpRequestMessage request = _signer.CreateRequest(HttpMethod.Put, "/_walrus/keys", body: body);
-        try
-        {
-            return await SendAsync(request, RequestTimeout, cancellationToken);
-        }
-        catch (S3ClientException ex) when (ex.Code == "MethodNotAllowed")
-        {
-            const string TooOld = "This server is older than release 1.4. Its keys take only a user, one bucket and read-only.";
-            throw new S3ClientException("UpgradeIncomplete", TooOld, ex);
-        }
+        return await SendAsync(request, RequestTimeout, cancellationToken);
     }
 
     private async Task ReleaseAsync(string hold, CancellationToken cancellationToken)
@@ -413,42 +385,12 @@ internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string 
             ? id
             : throw new S3ClientException("InvalidArgument", "An access key is one word of ASCII characters, without slashes or commas.");
 
-    /// <summary>Waits for a call that release 1.6 has added, and explains the answer of an older server.</summary>
-    private static async Task<T> RequireRouteAsync<T>(Task<T> call)
-    {
-        try
-        {
-            return await call;
-        }
-        catch (S3ClientException ex) when (ex.Code == "MethodNotAllowed")
-        {
-            throw new S3ClientException("UpgradeIncomplete", "This needs release 1.6 in every process of the server.", ex);
-        }
-    }
-
-    /// <summary>Throws if the server is too old for encodings, because it would ignore the header.</summary>
-    private async Task RequireEncodingsAsync(CancellationToken cancellationToken)
-    {
-        if ((await GetStatusAsync(cancellationToken)).DefaultEncoding is null)
-            throw new S3ClientException("UpgradeIncomplete", "A bucket's encoding needs release 1.3 in every process of the cluster.");
-    }
-
-    /// <summary>Throws if the server is too old for undo, because it would ignore the header.</summary>
-    private async Task RequireUndoAsync(CancellationToken cancellationToken)
-    {
-        if ((await GetStatusAsync(cancellationToken)).DefaultUndoSeconds is null)
-            throw new S3ClientException("UpgradeIncomplete", "This server is too old for undo. Upgrade every process of the cluster.");
-    }
-
-    /// <summary>
-    /// Takes a step of a rewind. One that only brings back deleted objects has routes of its own, because an older gateway would ignore a
-    /// property, and revert the edits too.
-    /// </summary>
+    /// <summary>Takes a step of a rewind. One that only brings back deleted objects has routes of its own.</summary>
     private Task<S3RewindBody> StepRewindAsync(
         string path, bool onlyDeleted, Dictionary<string, string> query, S3RewindBody rewind, CancellationToken cancellationToken)
     {
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(rewind with { Listed = null }, S3Json.Default.S3RewindBody);
-        return RequireRouteAsync(PostRewindAsync(onlyDeleted ? $"{path}/deleted" : path, query, body, cancellationToken));
+        return PostRewindAsync(onlyDeleted ? $"{path}/deleted" : path, query, body, cancellationToken);
     }
 
     private async Task<S3RewindBody> PostRewindAsync(

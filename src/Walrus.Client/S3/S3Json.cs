@@ -31,10 +31,10 @@ internal sealed record S3StatusBody(
     S3KeyBody Key, string Account, ulong Balance, ulong CostPerEpoch, ulong? EpochsCovered,
     DateTimeOffset? LastSnapshot, S3BucketBody[] Buckets, S3HoldBody[]? Holds = null)
 {
-    /// <summary>The encoding of new buckets. Servers before release 1.3 send none of these properties.</summary>
+    /// <summary>The encoding of new buckets.</summary>
     public string? DefaultEncoding { get; init; }
 
-    /// <summary>The undo period of new private buckets, which is 0 if they get none. Servers without undo do not send it.</summary>
+    /// <summary>The undo period of new private buckets, which is 0 if they get none.</summary>
     public long? DefaultUndoSeconds { get; init; }
 
     /// <summary>The reason why compact buckets currently get full blobs.</summary>
@@ -153,7 +153,7 @@ internal sealed record S3BucketBody(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPublicObjects { get; init; }
 
-    /// <summary><c>full</c>, <c>balanced</c> or <c>compact</c>. Servers before release 1.3 send none of these properties.</summary>
+    /// <summary><c>full</c>, <c>balanced</c> or <c>compact</c>.</summary>
     public string? Encoding { get; init; }
 
     public S3SizeBody? Size { get; init; }
@@ -162,7 +162,6 @@ internal sealed record S3BucketBody(
 
     public long? UploadBytes { get; init; }
 
-    /// <summary>The bucket's blobs, or null until every process of the cluster has been upgraded.</summary>
     public S3SpaceBody? Space { get; init; }
 
     public S3UndoBody? Undo { get; init; }

@@ -75,7 +75,7 @@ internal sealed record S3KeyOrder(
     // file is encoded in UTF-32.
     private const int MaxFileBytes = 128 << 10;
 
-    /// <summary>Whether the key has a property that releases before 1.4 do not know.</summary>
+    /// <summary>Whether the key has more than a user, one bucket and read-only, and so is stored in the extended format.</summary>
     internal bool IsExtended =>
         this is not { Name: null, AccessKey: null, SecretKey: null, Buckets: null or [_], Policy: null, Expires: null };
 

@@ -13,7 +13,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     /// <summary>The time after which a node without the routes is tried again, because it may have been upgraded.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
-    // The routes are tracked separately, because release 1.0 supports sliver bundles but not symbol bundles.
+    // The routes are tracked separately, because a node whose store reads only whole slivers serves no symbol bundles.
     private readonly OptionalRoute _slivers = new(time), _symbols = new(time), _inventory = new(time);
 
     /// <summary>False while the node is known to lack the routes for slivers.</summary>
@@ -67,9 +67,7 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
             request.Path, request.Pairs.Count * request.EntryLength(symbolSize), options.TransferTimeout, cancellationToken),
         hasBody: false);
 
-    /// <summary>
-    /// Asks the node which of a blob's slivers it stores. Returns null if the node lacks this route, which was added in release 1.4.
-    /// </summary>
+    /// <summary>Asks the node which of a blob's slivers it stores. Returns null if the node lacks the route.</summary>
     public async Task<SliverInventory?> TryListAsync(BlobId blob, int shards, CancellationToken cancellationToken)
     {
         using PooledBytes? answer = await _inventory.TryAsync(

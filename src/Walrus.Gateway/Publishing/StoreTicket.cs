@@ -126,9 +126,7 @@ internal sealed partial class StoreTicket(
         return early is { IsFaulted: false } && Taken.Length == 0 ? early : replica.RequireKnownBlocksAsync(cancellationToken);
     }
 
-    /// <summary>
-    /// Asks the grain for the next step. If the grain is unreachable or belongs to release 1.2, its rules are applied in this process.
-    /// </summary>
+    /// <summary>Asks the grain for the next step. If the grain does not answer, its rules are applied in this process.</summary>
     public async Task<StoreStep> NextStepAsync(StoreProgress progress)
     {
         try
@@ -136,7 +134,7 @@ internal sealed partial class StoreTicket(
             if (_steps is not null && await RequestStepAsync(_steps, progress) is { } step)
                 return step;
         }
-        // A lost grain may be activated again in a process of release 1.2, which fails with a serialization error.
+        // The grain and this replica may each time out or fall behind. Any failure is safe, because the same rules decide below.
         catch (Exception exception)
         {
             LogUnreachable(logger, Blob, exception.Message);

@@ -4,7 +4,7 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Grains.Blobs;
 
-/// <summary>The part of <see cref="BlobGrain"/> that guides the leading store. The grain of release 1.2 does not implement it.</summary>
+/// <summary>The part of <see cref="BlobGrain"/> that guides the leading store.</summary>
 [Alias("walrus.blob-steps"), GrainInterfaceType("walrus.blob-steps")]
 internal interface IBlobStepsGrain : IGrainWithStringKey
 {

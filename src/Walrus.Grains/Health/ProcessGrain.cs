@@ -30,6 +30,6 @@ internal sealed class SiloPinnedDirector : IPlacementDirector
         SiloAddress silo = SiloAddress.FromParsableString(target.GrainIdentity.Key.ToString());
         return context.GetCompatibleSilos(target).Contains(silo)
             ? Task.FromResult(silo)
-            : throw new OrleansException($"The silo {silo} has left the cluster, or runs an earlier release.");
+            : throw new OrleansException($"The silo {silo} has left the cluster.");
     }
 }

@@ -11,9 +11,6 @@ internal sealed class NodeMemory
     /// <summary>The id of the node's last known store. A different id means that the disk was wiped or replaced (interfaces 8.2).</summary>
     [Id(0)] public Guid StoreId { get; set; }
 
-    /// <summary>Used only by releases before 1.2, which delete a lost shard after a fixed time.</summary>
-    [Id(1)] public Dictionary<ShardIndex, Epoch> LostSince { get; set; } = [];
-
     /// <summary>The name of the node's status (control plane 5.5).</summary>
     [Id(2)] public string Status { get; set; } = nameof(NodeStatusKind.Standby);
 

@@ -177,7 +177,6 @@ internal sealed class RunningS3 : IDisposable
             yield return batch;
     }
 
-    // Every file in a quilt of release 1.2 is smaller, so an older server is asked only for large public files.
     private static bool IsLarge(PackedExtent extent) => extent.Length > S3ExtentBody.MaxBytes * 3 / 4;
 
     /// <summary>
@@ -196,7 +195,7 @@ internal sealed class RunningS3 : IDisposable
         return files;
     }
 
-    /// <summary>Reads a large extent wherever it is now. Returns null if it is gone, or if it can be read only by its location.</summary>
+    /// <summary>Reads a large extent wherever it is now. Returns null if it is gone.</summary>
     private async Task<S3ExtentBody?> FindLargeAsync(PackedExtent extent, CancellationToken cancellationToken)
     {
         try
@@ -204,7 +203,7 @@ internal sealed class RunningS3 : IDisposable
             byte[] bytes = await RetryAsync(() => _client.ReadExtentAsync(extent.Id, extent.Length, cancellationToken), cancellationToken);
             return new S3ExtentBody(extent.Id, bytes);
         }
-        catch (S3ClientException ex) when (ex.Code == "NoSuchKey" || (ex.Code == "MethodNotAllowed" && !extent.IsEncrypted))
+        catch (S3ClientException ex) when (ex.Code == "NoSuchKey")
         {
             return null;
         }
@@ -214,17 +213,14 @@ internal sealed class RunningS3 : IDisposable
         }
     }
 
-    /// <summary>
-    /// Reads a file by its location. Returns null if the network cannot deliver it, or if the server runs release 1.0, which lacks this
-    /// call.
-    /// </summary>
+    /// <summary>Reads a file by its location. Returns null if the network cannot deliver it.</summary>
     private async Task<byte[]?> TryReadPlaceAsync(S3BlobPlace place, CancellationToken cancellationToken)
     {
         try
         {
             return await RetryAsync(() => _client.ReadBlobAsync(place, cancellationToken), cancellationToken);
         }
-        catch (S3ClientException ex) when (ex.Code is "ServiceUnavailable" or "AccessDenied" or "NoSuchKey" or "MethodNotAllowed")
+        catch (S3ClientException ex) when (ex.Code is "ServiceUnavailable" or "AccessDenied" or "NoSuchKey")
         {
             return null;
         }

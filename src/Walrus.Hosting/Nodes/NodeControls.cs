@@ -62,10 +62,7 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
         }
         catch (Exception ex) when (IsGone(ex) && !cancellationToken.IsCancellationRequested)
         {
-            throw new NotSupportedException(await FindReportAsync(node.Name) is null
-                ? $"The process of storage node '{node.Name}' is not running."
-                : $"The process of storage node '{node.Name}' runs an earlier release, "
-                    + "which does not have this control: upgrade it first.");
+            throw new NotSupportedException($"The process of storage node '{node.Name}' is not running.");
         }
     }
 
@@ -93,20 +90,7 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
         }
         catch (Exception ex) when (IsGone(ex))
         {
-            // While a cluster is upgraded, processes of an earlier release may have no controls.
-            return (await FindReportAsync(name), null);
-        }
-    }
-
-    private async Task<NodeReport?> FindReportAsync(string name)
-    {
-        try
-        {
-            return await grains.GetGrain<INodeGrain>(name).ReportAsync();
-        }
-        catch (Exception ex) when (IsGone(ex))
-        {
-            return null;
+            return default;
         }
     }
 

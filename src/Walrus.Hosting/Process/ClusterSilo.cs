@@ -62,6 +62,7 @@ internal static class ClusterSilo
         silo.Services.AddJob<DeadSilos>();
         silo.Services.AddJob<MembershipMonitor>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(CreateJoinGate);
+        ReleaseGate.AddTo(silo);
         silo.Services.AddSingleton(CreateJournalProbe);
         BlobGrains.ShareDirectoryCache(silo.Services);
         silo.Configure<DeploymentLoadPublisherOptions>(static load => load.DeploymentLoadPublisherRefreshTime = LoadReportPeriod);

@@ -13,13 +13,15 @@ internal sealed class JoinGate(
     IMembershipTable table, ILocalSiloDetails self, HealthRegistry health, TimeProvider time, Func<CancellationToken, Task> beforeWait,
     SiloRoster? roster = null) : ILifecycleParticipant<ISiloLifecycle>
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-
     // Members write a heartbeat to the table every five seconds. A member that stopped doing so is gone, and Orleans removes it when this
     // process joins.
-    private static readonly TimeSpan HeartbeatLimit = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan HeartbeatLimit = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<SiloAddress, (DateTime Written, DateTime Seen)> _heartbeats = [];
+
+    public static string Describe(MembershipEntry member) => $"{member.HostName} ({member.SiloAddress.Endpoint})";
 
     /// <summary>Runs before Orleans opens the table, because Orleans then calls every member and waits for unresponsive ones.</summary>
     public void Participate(ISiloLifecycle lifecycle) => lifecycle.Subscribe(
@@ -67,8 +69,6 @@ internal sealed class JoinGate(
             ? null
             : $"This process is waiting to join its cluster, because it cannot reach {string.Join(", ", unreachable)}. Check the network.";
     }
-
-    private static string Describe(MembershipEntry member) => $"{member.HostName} ({member.SiloAddress.Endpoint})";
 
     /// <summary>
     /// Returns whether a member is running on another machine. A member on this machine cannot be cut off by the network, so it has exited

@@ -71,7 +71,7 @@ internal sealed record StoreClaim(
 [GenerateSerializer, Immutable, Alias("walrus.store-turn")]
 internal sealed record StoreTurn([property: Id(0)] bool Leads, [property: Id(1)] SharedResult? Result, [property: Id(2)] ObjectId[] Taken)
 {
-    /// <summary>Whether the leader can ask the grain for its steps. This is false if the grain runs in a process of release 1.2.</summary>
+    /// <summary>Whether the leader can ask the grain for its steps. This is false if the grain has not answered the claim.</summary>
     [Id(3)]
     public bool DecidesSteps { get; init; }
 }

@@ -57,7 +57,7 @@ internal sealed record SubmissionReply(
     [property: Id(1)] byte[]? Effects,
     [property: Id(2)] long Head)
 {
-    /// <summary>The name and address of the orderer's host, for messages. Null from other clusters and older releases.</summary>
+    /// <summary>The name and address of the orderer's host, for messages. Null from other clusters.</summary>
     [Id(3)]
     public string? Orderer { get; init; }
 }

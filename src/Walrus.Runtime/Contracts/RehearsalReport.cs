@@ -14,11 +14,11 @@ internal sealed record RehearsalReport(
     [property: Id(2)] ShardIndex[] Failing,
     [property: Id(3)] BlobId[] Lacking)
 {
-    /// <summary>The time that the node needed, or null if it runs a release before 1.2.</summary>
+    /// <summary>The time that the node needed.</summary>
     [Id(4)]
     public long? NeededMs { get; init; }
 
-    /// <summary>The time that the ledger would allow, or null if the network has no challenges or the node does not report it.</summary>
+    /// <summary>The time that the ledger would allow, or null if the network has no challenges.</summary>
     [Id(5)]
     public long? AllowedMs { get; init; }
 }

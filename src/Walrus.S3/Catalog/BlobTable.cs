@@ -88,7 +88,7 @@ internal static class BlobTable
     /// <summary>Adds live bytes to a blob, and restarts its grace period. Returns its row's id.</summary>
     public static async Task<long> ClaimBlobAsync(this SqlSession db, long bucket, Placement placement, long bytes)
     {
-        // Before the schema is upgraded, every blob has these defaults, and their columns do not exist.
+        // A placement with these defaults leaves the encoding and the merge state of an existing row as they are.
         object?[] row = await db.ToRowAsync(bucket, placement, bytes);
         long id = placement is { Encoding: BucketEncoding.Full, IsMergeable: false, Merges: 0 }
             ? await db.NumberAsync($"{Insert} UPDATE SET {AddLiveBytes}", row)

@@ -64,9 +64,7 @@ internal abstract class CatalogBackup
     /// <summary>Describes the catalog without creating it. Returns null if it does not exist.</summary>
     public Task<CatalogSummary?> DescribeAsync() => ReadAsync(static (_, summary) => Task.FromResult(summary));
 
-    /// <summary>
-    /// Exports a consistent state of the catalog without migrating it, because a server of an earlier release may be using it.
-    /// </summary>
+    /// <summary>Exports a consistent state of the catalog without migrating it, so that a backup can precede an upgrade.</summary>
     public Task<CatalogExport?> ExportAsync(ExportTarget target, Action<long> progress) => ReadAsync(async (db, summary) =>
     {
         if (summary.Version > CatalogSchema.Version)

@@ -9,12 +9,11 @@ using Walrus.Runtime.Replication;
 namespace Walrus.S3.Catalog;
 
 /// <summary>
-/// Runs transactions on the catalog, which is opened on first use. Writes are serialized, so each evaluates its conditions against the
-/// latest state. Queued writes share one commit, and none completes before that commit is durable.
+/// Runs transactions on the catalog, which is opened and migrated on first use. Writes are serialized, so each evaluates its conditions
+/// against the latest state. Queued writes share one commit, and none completes before that commit is durable.
 /// </summary>
 internal sealed class CatalogDatabase(
-    ISqlEngine engine, UpgradeGate gate, S3Setup setup, LedgerFounding founding, NetworkClock clock, HealthRegistry health,
-    CommitGuard? guard = null)
+    ISqlEngine engine, S3Setup setup, LedgerFounding founding, NetworkClock clock, HealthRegistry health, CommitGuard? guard = null)
 {
     private const int MaxWritesPerCommit = 60;
 
@@ -24,7 +23,7 @@ internal sealed class CatalogDatabase(
     private readonly List<PendingWrite> _pending = [];
     private Task? _opening;
     private bool _isWriting;
-    private volatile bool _isUpgraded, _wasOpened;
+    private volatile bool _wasOpened;
     private long _failures, _lastSnapshot;
     private long? _calendarSavedAt;
 
@@ -45,30 +44,8 @@ internal sealed class CatalogDatabase(
     /// <summary>The number of failures so far. After a failure, the database may have been replaced by a backup or an empty one.</summary>
     public long Failures => Volatile.Read(ref _failures);
 
-    /// <summary>Whether this process has seen that the catalog has the latest schema, which all features of this release need.</summary>
-    public bool IsUpgraded => _isUpgraded;
-
-    /// <summary>Upgrades the schema unless an older process may still use it. Returns <see cref="IsUpgraded"/>.</summary>
-    public async ValueTask<bool> TryUpgradeAsync(CancellationToken cancellationToken)
-    {
-        if (_isUpgraded)
-            return true;
-        if (await QueryUnguardedAsync(CatalogSchema.ReadVersionAsync) < CatalogSchema.Version)
-        {
-            if (!gate.IsOpen)
-                return false;
-            await UpgradeAsync(cancellationToken);
-        }
-
-        return _isUpgraded = true;
-    }
-
-    /// <summary>Upgrades the schema without asking which releases the other processes run.</summary>
-    public async Task UpgradeAsync(CancellationToken cancellationToken)
-    {
-        await WriteUnguardedAsync(db => CatalogSchema.UpgradeAsync(db, engine), cancellationToken);
-        _isUpgraded = true;
-    }
+    /// <summary>Whether this process has opened the database. Jobs wait for that, so that an unused server does not create one.</summary>
+    public bool WasOpened => _wasOpened;
 
     /// <summary>Creates the tables of a cluster that has lost them, so that a restore can fill them. Nothing else does that.</summary>
     public async Task PrepareRestoreAsync()
@@ -95,13 +72,6 @@ internal sealed class CatalogDatabase(
         {
             throw RecordFailure(Problems.S3DatabaseDown, exception);
         }
-    }
-
-    /// <summary>Throws an error that names the feature, such as "A compact bucket", unless the schema can be upgraded.</summary>
-    public async ValueTask RequireUpgradeAsync(string feature, CancellationToken cancellationToken)
-    {
-        if (!await TryUpgradeAsync(cancellationToken))
-            throw UpgradeGate.Refuse(feature);
     }
 
     /// <summary>Runs a function that sends one query.</summary>
@@ -320,8 +290,7 @@ internal sealed class CatalogDatabase(
         CatalogIdentity? identity = null;
         db.Prefetch(CatalogIdentity.Query, row => (identity, db.LastId) = (CatalogIdentity.Read(row), row.GetInt64("last_id")));
         EventBatch events = db.Events = new EventBatch(clock.Underlying.GetUtcNow(), clock.Calendar.GetUtcNow(), setup.Settings);
-        if (_isUpgraded)
-            events.Prefetch(db);
+        events.Prefetch(db);
         foreach ((int index, PendingWrite write) in batch.Index())
             await ApplyOrRollBackAsync(db, write, needsSavepoint: index > 0 || engine.IsRemote);
 
@@ -335,8 +304,7 @@ internal sealed class CatalogDatabase(
         }
 
         RequireSameDatabase(identity!);
-        if (identity!.Version == CatalogSchema.Version)
-            await events.WriteAsync(db);
+        await events.WriteAsync(db);
         bool savesCalendar = events.Count > 0 && IsCalendarDue();
         if (savesCalendar)
             db.SaveCalendarWithNames(clock.Calendar.State);
@@ -363,9 +331,8 @@ internal sealed class CatalogDatabase(
         return FindRefusal(check, stored, await check.GetMarkAsync());
     }
 
-    // Release 1.0 may share an older schema, and stops writing once bucket_setting has any row.
-    private bool IsCalendarDue() => _isUpgraded && clock.Calendar.IsResumed
-        && (_calendarSavedAt is not { } last || clock.GetElapsedTime(last) >= Calendar.MaxSavedLag);
+    private bool IsCalendarDue() =>
+        clock.Calendar.IsResumed && (_calendarSavedAt is not { } last || clock.GetElapsedTime(last) >= Calendar.MaxSavedLag);
 
     private static async Task ApplyOrRollBackAsync(SqlSession db, PendingWrite write, bool needsSavepoint)
     {
@@ -408,8 +375,7 @@ internal sealed class CatalogDatabase(
     /// </summary>
     private void RequireSameDatabase(CatalogIdentity found)
     {
-        bool isKnownVersion = found.Version == CatalogSchema.Version || (found.Version == CatalogSchema.CompatibleVersion && !_isUpgraded);
-        if (found.Owner != _owner || !isKnownVersion || found.LastSnapshot < _lastSnapshot)
+        if (found.Owner != _owner || found.Version != CatalogSchema.Version || found.LastSnapshot < _lastSnapshot)
             throw new ReplacedDatabaseException();
         _lastSnapshot = found.LastSnapshot;
     }
@@ -428,14 +394,10 @@ internal sealed class CatalogDatabase(
         try
         {
             await CatalogSchema.MigrateAsync(db, engine, _owner);
-            if (gate.IsOpen)
-                await CatalogSchema.UpgradeAsync(db, engine);
             if (guard is not null && !_wasOpened)
                 await guard.AcceptRestoreAsync(db);
-            long version = await db.ReadVersionAsync();
             await db.CommitAsync();
             (_lastSnapshot, _wasOpened) = (0, true);
-            _isUpgraded = version == CatalogSchema.Version;
         }
         catch (S3Exception exception)
         {

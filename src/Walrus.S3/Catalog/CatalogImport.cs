@@ -45,7 +45,7 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
     /// <param name="progress">Receives the number of rows loaded so far.</param>
     public async Task<long> ReplaceAsync(Stream otherHolds, Action<long> progress)
     {
-        await WriteAsync(MigrateAsync);
+        await WriteAsync(db => CatalogSchema.MigrateAsync(db, engine, saved.Owner));
 
         // Merge the holds and the revoked keys first, so that the next restore still finds them if this one is interrupted.
         await ChangeAsync(db => db.MergeHoldsAsync(otherHolds));
@@ -91,7 +91,7 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
     /// </summary>
     public async Task<long> UndoMovesAsync()
     {
-        await WriteAsync(MigrateAsync);
+        await WriteAsync(db => CatalogSchema.MigrateAsync(db, engine, saved.Owner));
         await ChangeAsync(async db =>
         {
             await using Stream rows = saved.OpenRows();
@@ -110,15 +110,6 @@ internal sealed class CatalogImport(ISqlEngine engine, SavedCatalog saved)
             await FinishAsync(db);
         });
         return unpacked;
-    }
-
-    /// <summary>Migrates only as far as the backup needs, because servers of the backup's release may start afterwards.</summary>
-    private async Task MigrateAsync(SqlSession db)
-    {
-        await CatalogSchema.MigrateAsync(db, engine, saved.Owner);
-        await using Stream rows = saved.OpenRows();
-        if (SnapshotFormat.ReadVersion(rows) > CatalogSchema.CompatibleVersion)
-            await CatalogSchema.UpgradeAsync(db, engine);
     }
 
     private async Task FinishAsync(SqlSession db)

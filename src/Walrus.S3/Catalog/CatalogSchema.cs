@@ -36,8 +36,8 @@ internal static class CatalogSchema
         ("bucket_setting", "id"), ("object_version", "id"), ("version_lock", "id"), .. HoldTable.SavedTables,
     ];
 
-    /// <summary>The version of releases 1.1 and 1.2. A catalog keeps it until <see cref="UpgradeGate"/> opens.</summary>
-    public const int CompatibleVersion = 4;
+    /// <summary>The first version whose blobs have encodings. A backup reads a catalog as it is, so it can meet an earlier one.</summary>
+    public const int VersionOfEncodings = 5;
 
     // The number of saved tables that the first migration created. The third added two more, and the fourth added one.
     private const int FirstSavedTables = 7;
@@ -56,7 +56,7 @@ internal static class CatalogSchema
         """;
 
     // Release 1.0 checks the schema version only at startup. It would overwrite object versions and delete locked objects, so this
-    // PostgreSQL trigger rejects its writes as soon as any bucket has settings. Until then, it can run alongside newer gateways.
+    // PostgreSQL trigger rejects its writes as soon as any bucket has settings.
     private const string FenceOlderWriters = """
         CREATE FUNCTION refuse_older_writer() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
             IF EXISTS (SELECT FROM walrus_s3.bucket_setting) THEN RAISE 'Buckets have settings that this release does not know.'; END IF;
@@ -75,9 +75,7 @@ internal static class CatalogSchema
 
     public static int Version => Migrations.Length;
 
-    /// <summary>
-    /// Returns the tables to save from a database of this version. Release 1.1 can load the result if there are no holds.
-    /// </summary>
+    /// <summary>Returns the tables to save from a database of this version.</summary>
     public static (string Table, string Filter)[] SavedTablesOf(long version, bool hasHolds) => hasHolds
         ? [.. SavedTables]
         : [.. SavedTables.Take(FirstSavedTables + version switch { < 3 => 0, 3 => 2, _ => 3 })];
@@ -93,10 +91,7 @@ internal static class CatalogSchema
 
     public static Task<long> ReadVersionAsync(this SqlSession db) => db.NumberAsync("SELECT max(version) FROM migration");
 
-    /// <summary>
-    /// Migrates the schema to <see cref="CompatibleVersion"/>, and throws if the database has another owner. The session must hold the
-    /// write lock.
-    /// </summary>
+    /// <summary>Migrates the schema, and throws if the database has another owner. The session must hold the write lock.</summary>
     public static async Task MigrateAsync(SqlSession db, ISqlEngine engine, string owner)
     {
         AnnounceRelease(db, engine);
@@ -108,7 +103,10 @@ internal static class CatalogSchema
                 $"The S3 database has version {found}, but this server knows only {Version}. Run the newer release.");
         }
 
-        await RunMigrationsAsync(db, engine, found, CompatibleVersion);
+        if (found < Version)
+            db.AllowLongStatements();
+        for (long version = found; version < Version; version++)
+            await db.RunScriptAsync($"{Migrations[version](engine)}; INSERT INTO migration VALUES ({version + 1})");
         db.Execute("UPDATE state SET owner = $1 WHERE owner IS NULL", owner);
         if (await db.FindAsync("SELECT owner FROM state", static row => row.GetString(0)) is var actual && actual != owner)
         {
@@ -118,42 +116,22 @@ internal static class CatalogSchema
         }
 
         await AddUnversionedAsync(db, engine);
-    }
-
-    /// <summary>Migrates an open catalog to the latest version. Earlier releases can no longer write to it afterwards.</summary>
-    public static async Task UpgradeAsync(SqlSession db, ISqlEngine engine)
-    {
-        long found = await db.ReadVersionAsync();
-        if (found >= Version)
-            return;
-
-        db.AllowLongStatements();
-        await RunMigrationsAsync(db, engine, found, Version);
-        db.Execute(DeletableBlobs.MarkUnknownMoves);
-        await db.RecountIfStaleAsync(engine);
+        if (found < VersionOfEncodings)
+            db.Execute(DeletableBlobs.MarkUnknownMoves);
     }
 
     /// <summary>Returns whether the role may create a schema. An administrator may have created the catalog's for it.</summary>
     public static async Task<bool> MayStartOverAsync(SqlSession db) =>
         await db.NumberAsync("SELECT has_database_privilege(current_database(), 'CREATE')::int::bigint") == 1;
 
-    /// <summary>Renames the catalog's schema in PostgreSQL, and creates an empty one of the same version. Returns the new name.</summary>
+    /// <summary>Renames the catalog's schema in PostgreSQL, and creates an empty one. Returns the new name.</summary>
     public static async Task<string> StartOverAsync(SqlSession db, ISqlEngine engine, DateTimeOffset time)
     {
         string aside = FormattableString.Invariant($"walrus_s3_replaced_{time.UtcDateTime:yyyyMMdd_HHmmssfff}");
-        long version = await db.ReadVersionAsync();
         string owner = (await db.FindAsync("SELECT owner FROM state", static row => row.GetString(0)))!;
         await db.RunScriptAsync($"ALTER SCHEMA walrus_s3 RENAME TO {aside}");
         await MigrateAsync(db, engine, owner);
-        if (version > CompatibleVersion)
-            await UpgradeAsync(db, engine);
         return aside;
-    }
-
-    private static async Task RunMigrationsAsync(SqlSession db, ISqlEngine engine, long found, long wanted)
-    {
-        for (long version = found; version < wanted; version++)
-            await db.RunScriptAsync($"{Migrations[version](engine)}; INSERT INTO migration VALUES ({version + 1})");
     }
 
     /// <summary>
@@ -180,8 +158,7 @@ internal static class CatalogSchema
         {
             db.AllowLongStatements();
             await db.RunScriptAsync($"{DeletableBlobs.CreateIndex}; {SparseBlobs.CreateIndex}");
-            if (await db.ReadVersionAsync() > CompatibleVersion)
-                db.Execute(DeletableBlobs.MarkUnknownMoves);
+            db.Execute(DeletableBlobs.MarkUnknownMoves);
         }
 
         if (await db.NumberAsync(engine.CountTables, PublicObjects.Index) == 0)
@@ -200,8 +177,7 @@ internal static class CatalogSchema
     }
 
     // The column "compact" holds the number of a BucketEncoding.
-    // From this version on, an extent with a first_column but no end_column is in a pack, at that byte offset. Downloads therefore use
-    // the same query before and after the upgrade, which another process may make at any moment.
+    // From this version on, an extent with a first_column but no end_column is in a pack, at that byte offset.
     private static string AddEncodingsAndEvents(ISqlEngine engine) => $"""
         ALTER TABLE blob ADD COLUMN compact bigint NOT NULL DEFAULT 0;
         ALTER TABLE blob ADD COLUMN mergeable bigint NOT NULL DEFAULT 0;

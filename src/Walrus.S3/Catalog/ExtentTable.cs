@@ -51,7 +51,7 @@ internal static class ExtentTable
     /// </summary>
     public static async Task MoveExtentsAsync(this SqlSession db, long bucket, (Extent Extent, Placement Placement)[] copies)
     {
-        await db.MarkMovedAsync([.. copies.Select(static copy => copy.Extent.Id)]);
+        db.MarkMoved([.. copies.Select(static copy => copy.Extent.Id)]);
         foreach ((Extent extent, Placement placement) in copies)
             await db.MoveExtentAsync(bucket, extent, placement);
     }

@@ -29,7 +29,7 @@ internal static class MovableBlobs
     /// small, has another encoding than its bucket, or is compact and may be locked. Until a change of encoding has been checked, any blob
     /// may turn out to be affected.
     /// </summary>
-    public static string MayMove(long version) => version <= CatalogSchema.CompatibleVersion ? "e.first_column IS NOT NULL" : $"""
+    public static string MayMove(long version) => version < CatalogSchema.VersionOfEncodings ? "e.first_column IS NOT NULL" : $"""
         (e.first_column IS NOT NULL OR l.mergeable = 1
             OR (l.compact = 1) <> (l.bucket IN (SELECT bucket FROM bucket_setting WHERE {BucketEncodings.IsCompact}))
             OR (l.compact = 2) <> (l.bucket IN (SELECT bucket FROM bucket_setting WHERE {BucketEncodings.IsBalanced}))
@@ -64,11 +64,8 @@ internal static class MovableBlobs
     /// Sets the <c>moved</c> flag on the blobs that these extents are about to leave. The last snapshot still points to those blobs, so S3
     /// must keep them even when space is short.
     /// </summary>
-    public static async Task MarkMovedAsync(this SqlSession db, long[] extents)
-    {
-        if (await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion)
-            db.Execute($"UPDATE blob SET moved = 1 WHERE moved = 0 AND id IN (SELECT blob FROM extent WHERE id {db.InList})", extents);
-    }
+    public static void MarkMoved(this SqlSession db, long[] extents) =>
+        db.Execute($"UPDATE blob SET moved = 1 WHERE moved = 0 AND id IN (SELECT blob FROM extent WHERE id {db.InList})", extents);
 
     /// <summary>
     /// Marks blobs with unencrypted files as not mergeable, because people may link to their ids. Release 1.3 marked them as mergeable.

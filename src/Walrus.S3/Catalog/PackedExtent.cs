@@ -30,7 +30,7 @@ internal sealed record PackedExtent(long Id, long Length, long Created, bool IsE
     public static async Task<long> ListAsync(SqlSession db, string condition, Stream destination)
     {
         long version = await db.ReadVersionAsync();
-        bool hasEncodings = version > CatalogSchema.CompatibleVersion;
+        bool hasEncodings = version >= CatalogSchema.VersionOfEncodings;
         string encoding = hasEncodings ? "CASE WHEN e.first_column IS NULL THEN 0 ELSE 1 END, l.compact, l.mergeable, l.merges," : "";
         await using DbDataReader row = await db.OpenAsync(
             $"""

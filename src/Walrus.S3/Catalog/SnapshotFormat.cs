@@ -67,15 +67,7 @@ internal static class SnapshotFormat
         DroppedLocks.BeginSearch(db);
         if (lacksLocks)
             await db.RunScriptAsync(LockTable.AddMissingRows);
-        if (await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion)
-            await db.RecordRestoreAsync();
-    }
-
-    /// <summary>Reads the schema version of a single snapshot.</summary>
-    public static int ReadVersion(Stream source)
-    {
-        using GZipStream compressed = new(source, CompressionMode.Decompress, leaveOpen: true);
-        return compressed.ReadByte();
+        await db.RecordRestoreAsync();
     }
 
     /// <summary>Reads the rows of the given tables from a chain, including rows that a later snapshot replaces or deletes.</summary>
@@ -111,9 +103,6 @@ internal static class SnapshotFormat
                 throw S3Exception.InvalidRequest(
                     $"The snapshot has version {version}, but this server knows only {CatalogSchema.Version}. Run the newer release.");
             }
-
-            if (version > await db.ReadVersionAsync())
-                throw UpgradeGate.Refuse("This snapshot");
 
             lacksLocks |= version == 3;
             db.LastId = reader.ReadInt64();

@@ -29,11 +29,11 @@ internal static class SparseBlobs
         $"({IsHeld} AND (SELECT min(number) FROM backup_hold WHERE ended = 0) * 1000 <= touched)";
 
     public static Task<List<SparseBlob>> ListBlobsToPurgeAsync(this SqlSession db, long bucket, int limit) =>
-        db.ListAsync(_ => $"{BlobTable.IsPurging} AND bucket = $1 AND purge_at <= $2 ORDER BY random() LIMIT $3", bucket, db.Now, limit);
+        db.ListAsync($"{BlobTable.IsPurging} AND bucket = $1 AND purge_at <= $2 ORDER BY random() LIMIT $3", bucket, db.Now, limit);
 
     public static Task<List<SparseBlob>> ListMostlyDeadBlobsAsync(
         this SqlSession db, long bucket, TimeSpan settling, bool skipsHeld, int limit) => db.ListAsync(
-        _ => $"""
+        $"""
             {BlobTable.IsMostlyDead} AND bucket + 0 = $1 AND touched <= $2 {(skipsHeld ? $"AND NOT {HasHeldDeletions}" : "")}
             ORDER BY random() LIMIT $3
             """,
@@ -42,23 +42,17 @@ internal static class SparseBlobs
     /// <summary>Lists the blobs with the largest share of deleted files. Skips blobs that are protected by a backup hold.</summary>
     public static Task<List<SparseBlob>> ListEmptiestBlobsAsync(
         this SqlSession db, DateTimeOffset untouchedSince, List<BucketEncoding> skipped, long[] except, int limit) => db.ListAsync(
-        encoding => $"""
+        $"""
             {IsWasteful} AND NOT (id {db.InList}) AND touched <= $2 AND NOT {IsHeld}
-            {string.Concat(skipped.Select(other => $" AND {encoding} <> {(int)other}"))}
+            {string.Concat(skipped.Select(static other => $" AND compact <> {(int)other}"))}
             ORDER BY {LivePercent} LIMIT $3
             """,
         except, untouchedSince, limit);
 
-    /// <summary>Lists the blobs that match a SQL condition. The <c>condition</c> callback receives the SQL for a blob's encoding.</summary>
-    private static async Task<List<SparseBlob>> ListAsync(this SqlSession db, Func<string, string> condition, params object?[] values)
-    {
-        // Older schemas have no "compact" column, so the query and its condition use 0 in its place.
-        string compact = await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion ? "compact" : "0";
-        return await db.QueryAsync(
-            $"SELECT id, bucket, live, {compact} AS encoding, {IsHeld} AS is_held FROM blob WHERE {condition(compact)}",
-            static row => new SparseBlob(
-                row.GetInt64("id"), row.GetInt64("bucket"), row.GetInt64("live"), (BucketEncoding)row.GetInt64("encoding"),
-                row.GetBoolean("is_held")),
-            values);
-    }
+    private static Task<List<SparseBlob>> ListAsync(this SqlSession db, string condition, params object?[] values) => db.QueryAsync(
+        $"SELECT id, bucket, live, compact, {IsHeld} AS is_held FROM blob WHERE {condition}",
+        static row => new SparseBlob(
+            row.GetInt64("id"), row.GetInt64("bucket"), row.GetInt64("live"), (BucketEncoding)row.GetInt64("compact"),
+            row.GetBoolean("is_held")),
+        values);
 }

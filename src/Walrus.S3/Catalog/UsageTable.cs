@@ -57,8 +57,7 @@ internal static class UsageTable
         db.AllowLongStatements();
         foreach (CounterTable counter in CounterTable.All)
             await db.RunScriptAsync(counter.Recount);
-        if (await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion)
-            await db.RunScriptAsync(SpaceTable.Recount);
+        await db.RunScriptAsync(SpaceTable.Recount);
         await db.RunScriptAsync(
             $"""
             DELETE FROM blob_usage;

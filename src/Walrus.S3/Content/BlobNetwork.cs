@@ -183,7 +183,7 @@ internal sealed class BlobNetwork(
     private Placement Describe(BlobObject blob, long bytes, StorePlan plan, bool mayMerge)
     {
         Placement placement = Place(blob, bytes);
-        bool isMergeable = mayMerge && catalog.IsUpgraded && bytes < sizes.SmallBytes(placement.Encoding)
+        bool isMergeable = mayMerge && bytes < sizes.SmallBytes(placement.Encoding)
             && plan is { LockedEpoch: null, Merges: < StorePlan.MaxMerges };
         return placement with { LockedEpoch = plan.LockedEpoch, IsMergeable = isMergeable, Merges = plan.Merges };
     }

@@ -15,8 +15,7 @@ namespace Walrus.S3.Content;
 /// Stores compact and balanced blobs when that is possible and safe, and reports in <c>/health</c> when it has not been for a while.
 /// </summary>
 internal sealed class ColumnStores(
-    S3Setup setup, CatalogDatabase catalog, UpgradeGate gate, BlobServices blobs, LayoutMonitor layout, LedgerReplica replica,
-    HealthRegistry health, NetworkClock clock)
+    S3Setup setup, BlobServices blobs, LayoutMonitor layout, LedgerReplica replica, HealthRegistry health, NetworkClock clock)
 {
     private static readonly BucketEncoding[] Encodings = [BucketEncoding.Balanced, BucketEncoding.Compact];
 
@@ -31,15 +30,10 @@ internal sealed class ColumnStores(
     /// <summary>Returns the reason why buckets of this encoding currently get full blobs, or null.</summary>
     public string? FindFallbackCause(BucketEncoding encoding) => _outages.GetValueOrDefault(encoding)?.Cause;
 
-    /// <summary>Throws unless the cluster and the ledger support buckets of this encoding.</summary>
-    public async Task RequireSupportAsync(BucketEncoding encoding, CancellationToken cancellationToken)
+    /// <summary>Throws unless the ledger supports buckets of this encoding.</summary>
+    public void RequireSupport(BucketEncoding encoding)
     {
-        if (encoding == BucketEncoding.Full)
-            return;
-        if (encoding == BucketEncoding.Balanced)
-            gate.RequireBalancedBuckets();
-        await catalog.RequireUpgradeAsync($"A {encoding.ToName()} bucket", cancellationToken);
-        if (replica.Read(machine => machine.ExplainMissing(encoding.ToType())) is { } reason)
+        if (encoding != BucketEncoding.Full && replica.Read(machine => machine.ExplainMissing(encoding.ToType())) is { } reason)
             throw S3Exception.InvalidRequest(reason);
     }
 

@@ -48,10 +48,8 @@ internal sealed class BlobDeleter(
     /// Deletes the blobs of deleted S3 objects without waiting for a new snapshot. Restoring the current snapshot would then list objects
     /// that have no data. Use this method only when a new snapshot does not fit.
     /// </summary>
-    public async Task<int> GiveUpDeletedObjectsAsync(CancellationToken cancellationToken) =>
-        // Schemas before release 1.3 do not record whether a blob's files were deleted or moved. The snapshot still needs the old blobs of
-        // moved files, so delete nothing.
-        catalog.IsUpgraded ? await DeleteAsync(static db => db.FindBlobsOfDeletedFilesAsync(BlobsPerBatch), cancellationToken) : 0;
+    public Task<int> GiveUpDeletedObjectsAsync(CancellationToken cancellationToken) =>
+        DeleteAsync(static db => db.FindBlobsOfDeletedFilesAsync(BlobsPerBatch), cancellationToken);
 
     /// <summary>Deletes a batch of blobs. The account keeps their reservations for later uploads.</summary>
     private async Task<int> DeleteAsync(Func<SqlSession, Task<List<long>>> find, CancellationToken cancellationToken)

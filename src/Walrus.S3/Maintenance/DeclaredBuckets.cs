@@ -18,7 +18,7 @@ namespace Walrus.S3.Maintenance;
 /// </summary>
 internal sealed partial class DeclaredBuckets(
     S3Setup setup, CatalogDatabase catalog, CatalogFence fence, S3Health health, LedgerReplica replica, NetworkClock clock,
-    ColumnStores columns, UpgradeGate gate, ILogger<DeclaredBuckets> logger) : IJob, IHostedService
+    ColumnStores columns, ILogger<DeclaredBuckets> logger) : IJob, IHostedService
 {
     private const string TaskName = "create buckets";
 
@@ -57,9 +57,7 @@ internal sealed partial class DeclaredBuckets(
         Bucket? before = await catalog.QueryAsync(db => db.FindBucketAsync(declared.Name));
         BucketEncoding encoding = declared.Encoding ?? before?.Encoding ?? setup.Settings.Encoding;
         if (before?.Encoding != encoding)
-            await columns.RequireSupportAsync(encoding, cancellationToken);
-        if (declared.Webhooks is not [])
-            await catalog.RequireUpgradeAsync("A notification configuration", cancellationToken);
+            columns.RequireSupport(encoding);
 
         // A shorter period removes old versions, and root may have lengthened it to keep them.
         if (declared.Undo > TimeSpan.Zero && declared.Undo < before?.Settings.GetUndoPeriod())
@@ -79,8 +77,6 @@ internal sealed partial class DeclaredBuckets(
         Bucket bucket = found ?? new(Id: 0, declared.Name, S3Setup.RootUser, IsPublic: false, clock.Calendar.GetUtcNow());
         TimeSpan had = bucket.Settings.GetUndoPeriod();
         TimeSpan undo = declared.Undo ?? (found is null && !declared.HasPublicReads ? setup.Settings.Undo : had);
-        if (undo > TimeSpan.Zero && undo != had)
-            gate.RequireUndo();
         bucket = bucket with { Settings = declared.ApplyTo(bucket.Settings).WithUndo(undo, clock.Calendar) };
         if (found is null)
             await db.InsertBucketAsync(bucket.CreatedAs(encoding));

@@ -159,7 +159,6 @@ internal sealed partial class MaintenanceDriver(
     private async Task<bool> RunRoundAsync(Func<long, Task<bool>> keep, CancellationToken cancellationToken)
     {
         await Fence.RequireCurrentAsync(cancellationToken);
-        await services.GetRequiredService<CatalogDatabase>().TryUpgradeAsync(cancellationToken);
         List<long> busy = await services.GetRequiredService<BlobMaintenance>().FindBusyBucketsAsync();
         busy.AddRange(await services.GetRequiredService<ObjectMaintenance>().FindBusyBucketsAsync());
         busy.AddRange(await services.GetRequiredService<BucketConverter>().FindBusyBucketsAsync());

@@ -183,7 +183,7 @@ internal sealed class ObjectMaintenance(
         List<Part> parts = [];
         foreach ((Part part, NewContent copy) in version.Parts.Zip(copies))
             parts.Add(part with { Segments = await db.AddContentAsync(bucket.Id, copy) });
-        await db.MarkMovedAsync([.. version.Segments.Select(static segment => segment.Extent)]);
+        db.MarkMoved([.. version.Segments.Select(static segment => segment.Extent)]);
         db.Release(version.Segments);
         ObjectSummary summary = version.Summary with { Attributes = version.Summary.Attributes with { IsSealed = true } };
         await db.UpdateVersionAsync(bucket, version with { Summary = summary, Parts = parts });

@@ -86,7 +86,7 @@ internal sealed class UnneededBlobs(
     /// <summary>Lists the column encodings on the ledger, the weakest first, as far as S3 has only released blobs in them.</summary>
     private async IAsyncEnumerable<(EncodingType Type, List<EmptiedBlob> Blobs)> ListEmptiedEncodingsAsync()
     {
-        if (!catalog.IsUpgraded)
+        if (!catalog.WasOpened)
             yield break;
         foreach (EncodingType type in EncodingSizes.WeakestFirst.Where(type => type.HasColumns() && TotalsOf(type).Blobs > 0))
         {

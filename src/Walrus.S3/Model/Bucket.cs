@@ -27,7 +27,7 @@ internal sealed record Bucket(long Id, string Name, string Owner, bool IsPublic,
     public bool IgnoresPublicAcls(bool? ofServer) =>
         Settings.PublicAccess is { IgnorePublicAcls: true } || (!IsOpen && (ofServer ?? HasDefaultBlock));
 
-    /// <summary>Sets the encoding of a new bucket. A full bucket gets no setting, so that older releases can serve it.</summary>
+    /// <summary>Sets the encoding of a new bucket. A full bucket needs no setting.</summary>
     public Bucket CreatedAs(BucketEncoding encoding) =>
         encoding == BucketEncoding.Full ? this : this with { Settings = Settings with { Encoding = encoding } };
 

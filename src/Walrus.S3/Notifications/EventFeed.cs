@@ -37,7 +37,6 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock, ICo
     /// <summary>Starts a listener, which sees every change that commits after this method returns.</summary>
     public async Task<EventListener> ListenAsync(Subscription subscription, CancellationToken cancellationToken)
     {
-        await catalog.RequireUpgradeAsync("Listening for events", cancellationToken);
         Admit(subscription.Key);
         EventListener listener = new(this, catalog, Time, clock.Calendar, subscription);
         try
@@ -64,7 +63,7 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock, ICo
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        if (!catalog.IsUpgraded || (_mark is { } recent && Time.GetElapsedTime(recent.ReadAt) < Retention))
+        if (!catalog.WasOpened || (_mark is { } recent && Time.GetElapsedTime(recent.ReadAt) < Retention))
             return StepResult.Done;
 
         DateTimeOffset now = Time.GetUtcNow();

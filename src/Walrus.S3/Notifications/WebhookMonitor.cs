@@ -42,8 +42,7 @@ internal sealed class WebhookMonitor : IJob, IOutlookSource
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        // This is false until the database has been opened, so an unused server does not create one.
-        if (!_catalog.IsUpgraded)
+        if (!_catalog.WasOpened)
             return StepResult.Done;
 
         S3WebhookBody[] webhooks = _webhooks = await _catalog.ReadAsync(db => ReadQueuesAsync(db, includes: static _ => true));

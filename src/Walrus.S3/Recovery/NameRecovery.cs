@@ -63,7 +63,6 @@ internal sealed partial class NameRecovery(
         await using FileStream rows = reader.CreateTemporaryFile();
         await CollectAsync(rows, cancellationToken);
         rows.Position = 0;
-        await catalog.TryUpgradeAsync(cancellationToken);
         if (rows.Length > 0)
             await catalog.WriteManyAsync(db => LoadAsync(db, rows), CancellationToken.None);
         _names.Delete();

@@ -106,9 +106,7 @@ internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Ac
         }
     }
 
-    /// <summary>
-    /// Gets the packs of a blocked collection. This fails if the nodes also block the root, or the gateway runs release 1.1.
-    /// </summary>
+    /// <summary>Gets the packs of a blocked collection. This fails if the nodes also block the root.</summary>
     private async Task<BlobId[]> ListBlockedPacksAsync(BlobId collection, CancellationToken cancellationToken)
     {
         try

@@ -81,13 +81,6 @@ internal sealed class CollectionInventory(ClientDependencies parts)
         List<Candidate> candidates = [];
         await foreach (LedgerBlob root in ListRootsAsync("keptBy", cancellationToken).ConfigureAwait(false))
         {
-            // A gateway of release 1.1 ignores the filter, and would list every collection.
-            if (!root.Attributes.Any(NamesAccount))
-            {
-                onPartial("The gateway needs release 1.2 to find the collections that an account has kept.");
-                break;
-            }
-
             if (candidates.Count == MaxUnverified)
             {
                 onPartial($"More than {MaxUnverified} kept collections name this account.");
@@ -99,9 +92,6 @@ internal sealed class CollectionInventory(ClientDependencies parts)
 
         return candidates;
     }
-
-    private bool NamesAccount(KeyValuePair<string, string> attribute) =>
-        attribute.Key == Keeping.Attribute && Address.TryParse(attribute.Value, out Address named) && named == Account;
 
     private IAsyncEnumerable<LedgerBlob> ListRootsAsync(string filter, CancellationToken cancellationToken) =>
         parts.Gateway.ListObjectsAsync($"/v1/collections?{filter}={Account}", cancellationToken);

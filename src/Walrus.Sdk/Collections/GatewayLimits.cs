@@ -25,10 +25,8 @@ internal sealed record GatewayLimits(long Accepted, long Served, bool HasCompact
     {
         if (encoding switch { EncodingType.Compact => HasCompactPacks, EncodingType.Balanced => HasBalancedPacks, _ => true })
             return;
-        string release = encoding == EncodingType.Compact ? "1.4" : "1.5";
-        string cause =
-            $"{encoding} collections need a gateway of release {release}, on a network that has adopted {encoding.ToName()} blobs.";
-        throw new WalrusException(WalrusError.Refused, $"{cause} Nothing was stored. Choose the full encoding, or another gateway.");
+        string cause = $"{encoding} collections need a network that has adopted {encoding.ToName()} blobs.";
+        throw new WalrusException(WalrusError.Refused, $"{cause} Nothing was stored. Choose the full encoding.");
     }
 
     public void RequireAccepted(long[] sizes) => Require(sizes.Max(), Accepted, "--max-body-size");

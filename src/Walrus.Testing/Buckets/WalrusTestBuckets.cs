@@ -219,7 +219,6 @@ public sealed partial class WalrusTestBuckets
         Webhook webhook = new(name, url, token);
         Service<WebhookClient>().Add(webhook);
         _webhooks.Enqueue(webhook);
-        await Service<CatalogDatabase>().RequireUpgradeAsync("A webhook", cancellationToken);
         await Service<CatalogDatabase>().WriteAsync(AddRuleAsync, cancellationToken);
 
         async Task AddRuleAsync(SqlSession db)

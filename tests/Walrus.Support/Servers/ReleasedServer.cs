@@ -10,10 +10,11 @@ namespace Walrus.Support.Servers;
 /// </summary>
 internal static class ReleasedServer
 {
-    /// <summary>The commits of releases 1.0.0 to 1.6.0.</summary>
-    public const string
-        Release10 = "cdbf60f0", Release11 = "1116cca4", Release12 = "0a1f8fb8", Release13 = "908ba1bd", Release14 = "b425844b",
-        Release15 = "f4023107", Release16 = "89eafd38";
+    /// <summary>The commit of release 1.6.0, the only one that shares a cluster or a network with this release.</summary>
+    public const string Release16 = "89eafd38";
+
+    /// <summary>The commit of release 1.5.0, for the tests in which this release refuses to start.</summary>
+    public const string Release15 = "f4023107";
 
     private static readonly ConcurrentDictionary<string, Lazy<Task<string>>> Builds = new();
 

@@ -37,11 +37,11 @@ public sealed class SharedAccountTests(PostgresServer postgres, RedisServer redi
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Gateways_of_this_release_and_of_release_1_2_use_each_others_blob_grains()
+    public async Task Gateways_of_this_release_and_of_release_1_6_use_each_others_blob_grains()
     {
         ClusterPlan plan = new(Membership.Postgres, Nodes: 2, Shards: 10)
         {
-            Server = await ReleasedServer.BuildAsync(ReleasedServer.Release12),
+            Server = await ReleasedServer.BuildAsync(ReleasedServer.Release16),
             SharesAccount = true,
             HasLinks = true,
             Epoch = TimeSpan.FromDays(1),

@@ -62,8 +62,8 @@ async function fetchMetadata(gateway: Gateway, blobId: string, limit: number, si
   try {
     return await gateway.retries(signal).run(async () => (await gateway.send(`v1/blobs/${blobId}/metadata`, { signal })).bytes(limit));
   } catch (error) {
-    // Treat a permanent HTTP error as "no metadata": gateways before release 1.4 lack this route, and a proxy may hide it. If the blob is
-    // missing or blocked, the read that follows reports that.
+    // Treat a permanent HTTP error as "no metadata", because a proxy may hide this route. If the blob is missing or blocked, the read
+    // that follows reports that.
     if (error instanceof WalrusError && error.status !== undefined && !error.isTransient) return undefined;
     throw error;
   }

@@ -42,7 +42,7 @@ async function requireFullBlob(network: Network, blobId: string, bytes: Bytes, s
   const encoding = await findReportedEncoding(network.gateway, blobId, signal);
   if (encoding === 'full') throw mismatchError(blobId);
   const problem = `The gateway reports that blob ${blobId} is ${encoding}, but did not send its metadata.`;
-  const advice = `Use a gateway of release ${encoding === 'compact' ? '1.4' : '1.5'}, or set trustGateway.`;
+  const advice = 'Use another gateway, or set trustGateway.';
   throw new WalrusError('VerificationFailed', `${problem} ${advice}`, { reason: 'UNSUPPORTED_ENCODING' });
 }
 

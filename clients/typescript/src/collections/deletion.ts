@@ -76,7 +76,7 @@ export class CollectionDeletion {
     }
   }
 
-  /** A gateway lists them unless the storage nodes block the root too, or it runs release 1.1. */
+  /** A gateway lists them unless the storage nodes block the root too. */
   async #listBlockedPacks(id: string): Promise<string[]> {
     try {
       const { blobs } = await this.#network.gateway.get(`v1/blocked-collections/${id}`, {}, blockedCollection, this.#signal);

@@ -166,11 +166,10 @@ export async function getLimits(gateway: Gateway, signal: AbortSignal | undefine
 
 const support = json.record({ compactPacks: json.optional(json.flag), balancedPacks: json.optional(json.flag) });
 
-/** Throws unless the gateway supports an encoding. An older gateway may store such blobs, but could not prove or serve their content. */
+/** Throws unless the gateway's network has adopted an encoding. */
 export async function requireSupport(gateway: Gateway, encoding: BlobEncoding, signal: AbortSignal | undefined): Promise<void> {
   if (encoding === 'full' || (await gateway.get('v1/holdings', { blobs: ANY_BLOB }, support, signal))[`${encoding}Packs`]) return;
-  const needed = `a gateway of release ${encoding === 'compact' ? '1.4' : '1.5'}, on a network that has adopted ${encoding} blobs`;
-  throw new WalrusError('Refused', `The ${encoding} encoding needs ${needed}.`);
+  throw new WalrusError('Refused', `The ${encoding} encoding needs a network that has adopted ${encoding} blobs.`);
 }
 
 const origin = json.record({ url: json.text });

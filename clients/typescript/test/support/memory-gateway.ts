@@ -15,7 +15,7 @@ export class MemoryGateway {
   readonly blobs = new Map<string, Uint8Array<ArrayBuffer>>();
   /** The ids of the blobs that the ledger reports as compact. */
   readonly compact = new Set<string>();
-  /** The metadata response for each blob. For a blob without an entry, the gateway acts like release 1.3, which serves no metadata. */
+  /** The metadata response for each blob. For a blob without an entry, the gateway serves no metadata. */
   readonly metadata = new Map<string, Uint8Array<ArrayBuffer>>();
   readonly shards: number;
   sentBytes = 0;

@@ -189,7 +189,7 @@ internal sealed class CommitteeContact(
         return (seats, claims);
     });
 
-    /// <summary>Adds a member's claim from its health report. Release 1.0.0 reports only its last block.</summary>
+    /// <summary>Adds a member's claim from its health report.</summary>
     private void AddClaim(HeightClaims claims, Seat seat, NodeHealth? health)
     {
         if (health?.LatestCheckpointSequenceNumber is not { } decided)

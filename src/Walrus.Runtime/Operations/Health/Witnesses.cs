@@ -36,7 +36,7 @@ internal sealed partial class Witnesses(ISiloStatusOracle silos, IGrainFactory g
             }
             catch (Exception exception)
             {
-                // The process is gone, or runs an earlier release. One that returns asks the others itself.
+                // The process is gone. One that returns asks the others itself.
                 LogUnanswered(logger, silo.Endpoint, exception.Message);
             }
         }

@@ -55,9 +55,7 @@ internal static class ClusterOutlook
         HashSet<string> covered = [.. from process in processes where process.Outlook is [_, ..] from role in process.Roles select role];
         foreach (ProcessStatusBody process in processes.Where(static process => process.Outlook is null or []))
         {
-            string state = !process.Answers ? "It does not respond."
-                : process.Outlook is null ? "It runs a release before 1.2, which has no outlook."
-                : "It is still starting.";
+            string state = process.Answers ? "It is still starting." : "It does not respond.";
             bool renewsAlone = process.Roles.Except(covered).Any(static role => role is "gateway" or "s3");
             yield return new OutlookBody(
                 OutlookBody.Process, process.Name, $"The process {process.Name}", OutlookBody.Unknown, state, LosesData: renewsAlone);

@@ -80,7 +80,7 @@ internal sealed class BlobMerger(
     /// <summary>Lists the groups of small blobs that can be merged now, largest first.</summary>
     private async Task<List<SpaceRow>> ListGroupsAsync(CancellationToken cancellationToken)
     {
-        List<SpaceRow> groups = catalog.IsUpgraded ? await catalog.QueryAsync(SpaceTable.ListSpaceAsync) : [];
+        List<SpaceRow> groups = await catalog.QueryAsync(SpaceTable.ListSpaceAsync);
         groups.RemoveAll(static group => group is not { Kind: BlobKind.Mergeable, Blobs: > 1 });
         List<BucketEncoding> blocked = await columns.SelectBlockedAsync(groups.Select(static group => group.Encoding), cancellationToken);
         return [.. groups.Where(group => !blocked.Contains(group.Encoding)).OrderByDescending(static group => group.Units)];

@@ -61,7 +61,7 @@ internal sealed class BlobRewriter(
     {
         if (!budget.IsShort())
             return 0;
-        List<SpaceRow> groups = catalog.IsUpgraded ? await catalog.QueryAsync(SpaceTable.ListSpaceAsync) : [];
+        List<SpaceRow> groups = await catalog.QueryAsync(SpaceTable.ListSpaceAsync);
         long freeing = groups.Sum(static group => group.Kind == BlobKind.Released ? group.Units : 0) * BlobSizes.UnitBytes;
         return budget.IsShort(freeing)
             ? await RewriteEmptiestAsync(untouchedSince: clock.GetUtcNow() - BlobMaintenance.SettlingTime, cancellationToken)

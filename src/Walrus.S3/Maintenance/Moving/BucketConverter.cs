@@ -16,8 +16,6 @@ internal sealed class BucketConverter(
 
     public async Task<IEnumerable<long>> FindBusyBucketsAsync()
     {
-        if (!catalog.IsUpgraded)
-            return [];
         BucketEncodings encodings = await catalog.QueryAsync(BucketEncodings.ReadAsync);
         List<SpaceRow> groups = await catalog.QueryAsync(SpaceTable.ListSpaceAsync);
         return groups.Where(group => group.NeedsConversionTo(encodings[group.Bucket])).Select(static group => group.Bucket);
@@ -26,8 +24,6 @@ internal sealed class BucketConverter(
     /// <summary>Converts about one blob's worth of bytes, and returns the number of files that moved.</summary>
     public async Task<int> ConvertAsync(long bucket, CancellationToken cancellationToken)
     {
-        if (!catalog.IsUpgraded)
-            return 0;
         BucketEncoding wanted = (await catalog.QueryAsync(BucketEncodings.ReadAsync))[bucket];
         List<MovableBlob> blobs = await catalog.ReadAsync(db => db.ListUnconvertedAsync(bucket, wanted, MaxBlobs));
         if (blobs is [] || await columns.FindObstacleAsync(wanted, cancellationToken) is not null)

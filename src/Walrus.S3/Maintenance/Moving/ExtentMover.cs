@@ -20,7 +20,7 @@ internal sealed class ExtentMover(
     private const int FilesPerWrite = 250;
 
     // If space is short, prefer packs to quilts. Both combine small files in one blob, but a quilt pads each file.
-    private bool AvoidsQuilts => catalog.IsUpgraded && !budget.IsPlentiful;
+    private bool AvoidsQuilts => !budget.IsPlentiful;
 
     /// <summary>
     /// Moves the remaining files from the given blobs into new blobs, and returns the number of files moved. For a rewrite or a merge, the
@@ -34,7 +34,7 @@ internal sealed class ExtentMover(
         (ILookup<long, Extent> owners, BucketEncodings encodings, int merges) = await catalog.ReadAsync(async db => (
             await db.ListExtentsInAsync(blobs),
             await BucketEncodings.ReadAsync(db),
-            catalog.IsUpgraded ? await db.FindMostMergesAsync(blobs) : 0));
+            await db.FindMostMergesAsync(blobs)));
         if (plan.Purpose is StorePurpose.Merge or StorePurpose.Conversion && encodings.PendingChange is not null)
             return 0;
         if (plan.Purpose == StorePurpose.Merge && !owners.All(static files => files.All(IsEncrypted)))
@@ -62,7 +62,7 @@ internal sealed class ExtentMover(
         await budget.MeasureAsync();
         StorePlan plan = new(StorePurpose.Packing, ChooseEncoding(await catalog.QueryAsync(BucketEncodings.ReadAsync), bucket))
         {
-            MakesPack = (AvoidsQuilts || (prefersPack && catalog.IsUpgraded)) && pending.All(static file => file.IsEncrypted),
+            MakesPack = (AvoidsQuilts || prefersPack) && pending.All(static file => file.IsEncrypted),
         };
         IEnumerable<ExtentSummary> sorted = plan.MakesPack ? pending : pending.OrderBy(static file => file.Length);
         foreach (List<ExtentSummary> group in sizes.Group(sorted, static file => file.Length, plan, budget.PackBytes(plan.Encoding)))

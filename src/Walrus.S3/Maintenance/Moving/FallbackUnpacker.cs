@@ -24,7 +24,7 @@ internal sealed class FallbackUnpacker(
 
     private async Task<int> UnpackIfStuckAsync(BucketEncoding encoding, CancellationToken cancellationToken)
     {
-        if (!catalog.IsUpgraded || await FindAsync(encoding) == 0 || budget.CanPackAndKeepReserve
+        if (await FindAsync(encoding) == 0 || budget.CanPackAndKeepReserve
             || await columns.FindObstacleAsync(encoding, cancellationToken) is not null
             || await pause.FindCauseAsync(cancellationToken) is not null)
             return 0;

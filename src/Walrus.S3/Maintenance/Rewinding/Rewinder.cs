@@ -16,7 +16,7 @@ internal enum RewindScope { Everything, OnlyDeleted }
 /// Puts a bucket's keys back to a moment, by adding a version or a delete marker for each key that differs. Nothing is removed, so another
 /// rewind undoes it, and an interrupted one can be repeated. Each step is one short transaction, and the client carries the position.
 /// </summary>
-internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreBudget budget, MoveWriter writer, NetworkClock clock)
+internal sealed class Rewinder(CatalogDatabase catalog, StoreBudget budget, MoveWriter writer, NetworkClock clock)
 {
     // A step lists this many keys, but compares fewer, because other writes wait for it.
     private const int KeysPerStep = 1000, ComparisonsPerStep = 200;
@@ -28,7 +28,6 @@ internal sealed class Rewinder(CatalogDatabase catalog, UpgradeGate gate, StoreB
     /// <summary>Checks that a bucket can be rewound, and fixes the moment. This changes nothing.</summary>
     public async Task<S3RewindBody> BeginAsync(string name, S3RewindOrder order)
     {
-        gate.RequireUndo();
         (Bucket bucket, long lastId) = await catalog.ReadAsync(async db => (await db.GetBucketAsync(name), await db.ReadLastIdAsync()));
         DateTimeOffset began = ToMilliseconds(Now);
         DateTimeOffset to = ToMilliseconds(order switch

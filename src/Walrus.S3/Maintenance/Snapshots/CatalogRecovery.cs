@@ -81,9 +81,6 @@ internal sealed class CatalogRecovery(
         if (newer is not null)
             await reader.DownloadAsync(newer, rows, cancellationToken);
 
-        // Every process that takes part in a recovery knows the latest schema. The gate cannot tell if this machine's clock is ahead,
-        // because Orleans then takes the other silos for stale, and does not fetch their releases.
-        await catalog.UpgradeAsync(cancellationToken);
         await catalog.WriteUnguardedAsync(WriteAsync, cancellationToken);
 
         async Task WriteAsync(SqlSession db)

@@ -67,7 +67,6 @@ internal sealed class SnapshotRestore(
         RequireOutdated(await ReadStateAsync(), newest);
         Volatile.Write(ref _restoredRows, 0);
         await using FileStream file = reader.CreateTemporaryFile();
-        await catalog.TryUpgradeAsync(cancellationToken);
         SnapshotLink loaded = skipsUnreadable
             ? await reader.DownloadNewestReadableAsync(file, cancellationToken)
             : await reader.DownloadAsync(newest, file, cancellationToken);

@@ -17,8 +17,7 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Lists, creates, converts and deletes buckets.</summary>
 internal sealed class BucketEndpoints(
-    CatalogDatabase catalog, S3Setup setup, ColumnStores columns, ContentStore store, SharingCheck sharing, UpgradeGate gate,
-    NetworkClock clock)
+    CatalogDatabase catalog, S3Setup setup, ColumnStores columns, ContentStore store, SharingCheck sharing, NetworkClock clock)
 {
     private const string ArnHeader = "x-amz-bucket-arn";
 
@@ -54,11 +53,9 @@ internal sealed class BucketEndpoints(
         RequestAccess.RefuseDeniedSettings(request, bucket);
         TimeSpan undo = ReadUndo(request) ?? (bucket.IsPublic ? TimeSpan.Zero : setup.Settings.Undo);
         bucket = bucket with { Settings = bucket.Settings.WithUndo(undo, clock.Calendar) };
-        if (request.Found.Bucket is null && undo > TimeSpan.Zero)
-            gate.RequireUndo();
         if (request.Found.Bucket is null)
         {
-            await columns.RequireSupportAsync(bucket.Encoding, request.Aborted);
+            columns.RequireSupport(bucket.Encoding);
             await store.AdmitSettingAsync(request, 2 * RowSize.Fixed + bucket.Settings.Encode().Length);
         }
 
@@ -72,8 +69,7 @@ internal sealed class BucketEndpoints(
     public async Task SetEncodingAsync(S3Request request, string name)
     {
         BucketEncoding encoding = BucketEncodingNames.Parse("encoding", request.Parameter("encoding"));
-        await catalog.RequireUpgradeAsync("Setting a bucket's encoding", request.Aborted);
-        await columns.RequireSupportAsync(encoding, request.Aborted);
+        columns.RequireSupport(encoding);
         await catalog.WriteAsync(async db => await db.SetEncodingAsync(await db.GetBucketAsync(name), encoding), request.Aborted);
 
         // Until the check has finished, a backup must cover every blob. One step is enough for most catalogs.

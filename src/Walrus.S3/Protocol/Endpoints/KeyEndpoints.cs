@@ -14,8 +14,7 @@ using Walrus.S3.Protocol.Requests;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Lists, creates, changes and deletes access keys.</summary>
-internal sealed class KeyEndpoints(
-    CatalogDatabase catalog, AccessKeys keys, KeyMonitor monitor, UpgradeGate gate, CatalogSnapshots snapshots)
+internal sealed class KeyEndpoints(CatalogDatabase catalog, AccessKeys keys, KeyMonitor monitor, CatalogSnapshots snapshots)
 {
     private const string InEffect = "The change is in effect, but a restore could undo it";
 
@@ -36,10 +35,7 @@ internal sealed class KeyEndpoints(
         return CreateAsync(request, new S3KeyOrder(User: request.Parameter("user"), Buckets: buckets, ReadOnly: readOnly));
     }
 
-    /// <summary>
-    /// Creates an access key from the properties in the request body. This operation uses PUT so that older servers reject it. They would
-    /// accept a POST and ignore the properties.
-    /// </summary>
+    /// <summary>Creates an access key from the properties in the request body.</summary>
     public Task PutAsync(S3Request request) => CreateAsync(
         request, ReadBody(request, S3Json.Default.S3KeyOrder, "name, accessKey, secretKey, user, buckets, readOnly, policy or expires"));
 
@@ -48,7 +44,6 @@ internal sealed class KeyEndpoints(
     {
         S3KeyChange change = ReadBody(request, S3Json.Default.S3KeyChange, "name, policy, expires, removesPolicy or neverExpires");
         RequireFuture(change.Expires, request.Now);
-        gate.RequireExtendedKeys();
         if (IsConfigured(id))
             throw S3Exception.InvalidRequest($"The key '{id}' comes from the server's configuration. Change it there.");
 
@@ -148,8 +143,6 @@ internal sealed class KeyEndpoints(
         order = order with { Buckets = order.Buckets?.Distinct().ToArray() };
         string[] warnings = KeyRequirements.Check(order);
         RequireFuture(order.Expires, request.Now);
-        if (order.IsExtended)
-            gate.RequireExtendedKeys();
 
         (StoredKey key, string secret) = keys.Create(order, await FindUserAsync(order), request.Now);
         if (IsConfigured(key.Id) || !await catalog.WriteAsync(db => db.TryInsertKeyAsync(key), request.Aborted))

@@ -27,8 +27,6 @@ internal sealed class NotificationEndpoints(
     public async Task PutRulesAsync(S3Request request)
     {
         NotificationRule[]? rules = NotificationDocument.Read(request.Document);
-        if (rules is not null)
-            await catalog.RequireUpgradeAsync("A notification configuration", request.Aborted);
 
         // Clients send existing rules back with each change, so a target that has lost its URL must not block the change.
         IEnumerable<string> existing = request.Bucket.Settings.Notifications?.Select(static rule => rule.Target) ?? [];
@@ -69,7 +67,7 @@ internal sealed class NotificationEndpoints(
     /// <summary>Queues the events that were set aside again.</summary>
     public async Task RetryAsync(S3Request request, string target)
     {
-        await RequireWebhookAsync(request, target);
+        await RequireWebhookAsync(target);
         long queued = await ChangeEventsAsync(request, target, areSetAside: true, WebhookTable.MoveEventsAsync);
         driver.Wake(target);
         await request.Response.WriteAsJsonAsync(new S3EventCountBody(queued), S3Json.Default.S3EventCountBody);
@@ -84,7 +82,7 @@ internal sealed class NotificationEndpoints(
         if (!bool.TryParse(request.Parameter("waiting") ?? "false", out bool includesWaiting))
             throw S3Exception.InvalidValue("waiting", request.Parameter("waiting"), "true or false");
 
-        await RequireWebhookAsync(request, target);
+        await RequireWebhookAsync(target);
         long discarded = includesWaiting ? await ChangeEventsAsync(request, target, areSetAside: false, WebhookTable.DeleteEventsAsync) : 0;
         discarded += await ChangeEventsAsync(request, target, areSetAside: true, WebhookTable.DeleteEventsAsync);
         await catalog.WriteAsync(db => db.ForgetLosses(target), request.Aborted);
@@ -141,9 +139,8 @@ internal sealed class NotificationEndpoints(
         }
     }
 
-    private async Task RequireWebhookAsync(S3Request request, string target)
+    private async Task RequireWebhookAsync(string target)
     {
-        await catalog.RequireUpgradeAsync("A webhook", request.Aborted);
         List<Backlog> backlogs = await catalog.QueryAsync(WebhookTable.ListBacklogsAsync);
         if (!webhooks.Knows(target) && !backlogs.Exists(backlog => backlog.Target == target))
             throw new S3Exception(404, "NoSuchWebhook", $"The server has no webhook named '{target}'.");

@@ -44,20 +44,20 @@ internal sealed class StatusEndpoint(
     private async Task<S3StatusBody> ReadAsync(SqlSession db, S3Request request)
     {
         Dictionary<long, BucketUsage> usage = await db.MeasureUsageAsync();
-        List<SpaceRow>? space = await db.ReadVersionAsync() > CatalogSchema.CompatibleVersion ? await db.ListSpaceAsync() : null;
-        ILookup<long, SpaceRow>? spaceByBucket = space?.ToLookup(static group => group.Bucket);
+        List<SpaceRow> space = await db.ListSpaceAsync();
+        ILookup<long, SpaceRow> spaceByBucket = space.ToLookup(static group => group.Bucket);
         List<S3BucketBody> buckets = [];
         var own = SelectListable(request.Permit.Question, await db.ListBucketsAsync()).ToDictionary(static bucket => bucket.Id);
         foreach (Bucket bucket in own.Values)
         {
             BucketUsage used = usage.GetValueOrDefault(bucket.Id) ?? new();
-            buckets.Add(await DescribeAsync(db, request.Caller, bucket, used, spaceByBucket?[bucket.Id].ToList()));
+            buckets.Add(await DescribeAsync(db, request.Caller, bucket, used, [.. spaceByBucket[bucket.Id]]));
         }
 
         long units = BucketUsage.Sum(usage.Values).Units;
         bool isRoot = request.Caller.Key!.IsRoot;
         (long unsold, long spare) = (account.UnsoldBytes - budget.Reserve, account.SpareBytes);
-        long? freeing = space is null ? null : ChargedBytes(space.Where(IsReleased));
+        long freeing = ChargedBytes(space.Where(IsReleased));
         return new S3StatusBody(
             request.Caller.Key, account.Address.ToString(), account.Balance, account.CostPerEpoch(units), account.EpochsCovered(units),
             (await SnapshotState.ReadAsync(db)).Taken, [.. buckets], isRoot ? [.. await db.ListActiveHoldsAsync()] : null)
@@ -70,9 +70,9 @@ internal sealed class StatusEndpoint(
             FreeBytes = Math.Max(unsold, 0),
             ReusableBytes = Math.Max(spare + Math.Min(unsold, 0), 0),
             FreeingBytes = freeing,
-            DiskBytes = spaceByBucket is null ? null : EstimateDiskBytes(own.Keys.SelectMany(bucket => spaceByBucket[bucket])),
-            Room = EstimateRoom(Math.Clamp((double)unsold + spare + (freeing ?? 0), 0, budget.RoomOnDisks)),
-            Webhooks = space is null ? null : await DescribeWebhooksAsync(db, own, isRoot),
+            DiskBytes = EstimateDiskBytes(own.Keys.SelectMany(bucket => spaceByBucket[bucket])),
+            Room = EstimateRoom(Math.Clamp((double)unsold + spare + freeing, 0, budget.RoomOnDisks)),
+            Webhooks = await DescribeWebhooksAsync(db, own, isRoot),
         };
     }
 
@@ -89,7 +89,7 @@ internal sealed class StatusEndpoint(
         });
     }
 
-    private async Task<S3BucketBody> DescribeAsync(SqlSession db, Caller caller, Bucket bucket, BucketUsage used, List<SpaceRow>? space)
+    private async Task<S3BucketBody> DescribeAsync(SqlSession db, Caller caller, Bucket bucket, BucketUsage used, List<SpaceRow> space)
     {
         ((long objects, long bytes), (long versions, long versionBytes)) = await db.MeasureAsync(bucket);
         (long uploads, long uploadBytes) = await db.MeasureUploadsAsync(bucket);
@@ -106,7 +106,7 @@ internal sealed class StatusEndpoint(
                 : null,
             OpenUploads = uploads,
             UploadBytes = uploadBytes,
-            Space = space is null ? null : new S3SpaceBody(
+            Space = new S3SpaceBody(
                 FullBytes: SumLive(static group => group.Encoding == BucketEncoding.Full),
                 CompactBytes: SumLive(static group => group.Encoding == BucketEncoding.Compact),
                 ConvertingBytes: SumLive(group => group.NeedsConversionTo(bucket.Encoding)),

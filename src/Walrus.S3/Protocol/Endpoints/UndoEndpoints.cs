@@ -11,13 +11,11 @@ using Walrus.S3.Protocol.Requests;
 namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>Sets a bucket's undo period, and takes the steps of <c>walrus s3 rewind</c>. Only the root key may call these.</summary>
-internal sealed class UndoEndpoints(CatalogDatabase catalog, UpgradeGate gate, Rewinder rewinder, NetworkClock clock)
+internal sealed class UndoEndpoints(CatalogDatabase catalog, Rewinder rewinder, NetworkClock clock)
 {
     public async Task SetPeriodAsync(S3Request request, string name)
     {
         TimeSpan period = UndoRules.ParsePeriod("period", request.Parameter("period"));
-        if (period > TimeSpan.Zero)
-            gate.RequireUndo();
         await catalog.WriteAsync(
             async db =>
             {

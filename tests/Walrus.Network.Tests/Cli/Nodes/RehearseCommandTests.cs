@@ -25,10 +25,10 @@ public sealed class RehearseCommandTests
         File.WriteAllText(folder.Of("token"), "a-token-of-this-test\n");
         using TestGateway gateway = new();
         gateway.Answer(
-            "/admin/v1/nodes/30/rehearse",
+            "/admin/v1/rehearsals/30",
             new ErrorEnvelope(ErrorStatus.NotFound, "NODE_NOT_FOUND", ErrorDomains.Ledger, "there is no node 30 in this network"));
         CliRun.Of(gateway, "node", "rehearse", "30", "--admin-token-file", folder.Of("token"))
-            .AssertFails(1, "there is no node 30", "Check the node's index");
+            .AssertFails(1, "there is no node 30", "Check the node's name or index");
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class RehearseCommandTests
         using TemporaryFolder folder = new();
         File.WriteAllText(folder.Of("token"), token);
         using TestGateway gateway = new();
-        gateway.Answer("/admin/v1/nodes/0/rehearse", answer ?? "");
+        gateway.Answer("/admin/v1/rehearsals/0", answer ?? "");
         return CliRun.Of(
             answer is null ? TestGateway.Unreachable : gateway, "node", "rehearse", "0",
             "--admin-token-file", folder.Of("token"), "--json");

@@ -60,7 +60,7 @@ public sealed class StoreStepsTests(GatewayFixture fixture)
         Assert.Equal(1, publisher.Registrations);
     }
 
-    /// <summary>Responds like the grain of release 1.2.</summary>
+    /// <summary>Grants the lease, but leaves the steps to the gateway.</summary>
     private sealed class LeaseOnlyGrain(IBlobStoreGrain grain) : IBlobStoreGrain
     {
         public async Task<StoreTurn> JoinAsync(StoreClaim claim, bool wait) =>

@@ -17,6 +17,8 @@ internal sealed class MembersInMemory(params SiloAddress[] silos) : IMembershipT
     /// <summary>Returns the time of the members' last heartbeat.</summary>
     public Func<DateTime> Heartbeat { get; init; } = static () => default;
 
+    public string SiloName { get; init; } = "Silo_1";
+
     public void Suspect(SiloAddress silo, SiloAddress by)
     {
         lock (_lock)
@@ -52,7 +54,7 @@ internal sealed class MembersInMemory(params SiloAddress[] silos) : IMembershipT
 
     private MembershipEntry Entry(SiloAddress silo)
     {
-        MembershipEntry entry = new() { SiloAddress = silo, Status = SiloStatus.Active, IAmAliveTime = Heartbeat() };
+        MembershipEntry entry = new() { SiloAddress = silo, SiloName = SiloName, Status = SiloStatus.Active, IAmAliveTime = Heartbeat() };
         foreach ((_, SiloAddress by) in _suspicions.Where(suspicion => suspicion.Silo.Equals(silo)))
             entry.AddSuspector(by, TimeProvider.System.GetUtcNow().UtcDateTime);
         return entry;

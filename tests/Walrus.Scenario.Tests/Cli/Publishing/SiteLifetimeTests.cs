@@ -187,19 +187,6 @@ public sealed class SiteLifetimeTests(LiveNetwork live) : IDisposable
     }
 
     [Fact]
-    public async Task A_list_from_an_old_gateway_warns_that_it_may_be_incomplete()
-    {
-        await PublishKeptSiteAsync();
-        _wallet = await _live.CreateWalletAsync();
-        JsonElement own = await PublishKeptSiteAsync();
-
-        CliRun run = await RunRewrittenAsync("keptBy=", "unknown=", ["collection", "list", "--json"]);
-        Assert.Contains("may be incomplete", run.Error, StringComparison.Ordinal);
-        JsonElement row = Assert.Single(JsonElement.Parse(run.Out).EnumerateArray());
-        Assert.Equal((Text(own, "collectionId"), false), (Text(row, "collectionId"), row.TryGetProperty("ownership", out _)));
-    }
-
-    [Fact]
     public async Task Collection_list_inspects_at_most_ten_unverified_collections()
     {
         // The last two versions count as verified, because the site refers to them.

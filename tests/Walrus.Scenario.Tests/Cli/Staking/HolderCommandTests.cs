@@ -120,22 +120,6 @@ public sealed class HolderCommandTests : IAsyncLifetime
         Assert.Equal(0UL, _live.Ledger.Read(machine => machine.FindPool(candidate)!.Commission));
     }
 
-    [Fact]
-    public async Task A_gateway_of_an_earlier_release_still_lists_stakes()
-    {
-        await ReadAsync("get-wal", "--amount", "10");
-        await ReadAsync("stake", "--node", "node-1");
-        JsonElement current = JsonElement.Parse(await ReadAsync("list-staked-wal", "--json"))[0];
-        using EarlierGateway earlier = new() { InnerHandler = _live.CreateGatewayHandler() };
-
-        CliRun list = await Task.Run(() => CliRun.Of(earlier, "list-staked-wal", "--wallet", _wallet, "--json"));
-
-        Assert.Contains("does not report earnings", list.Error, StringComparison.Ordinal);
-        JsonProperty[] fields = [.. JsonElement.Parse(list.Out)[0].EnumerateObject()];
-        Assert.NotEmpty(fields);
-        Assert.All(fields, field => Assert.Equal(field.Value.GetRawText(), current.GetProperty(field.Name).GetRawText()));
-    }
-
     private Task<CliRun> RunAsync(params string[] arguments) => _network.RunAsync([.. arguments, "--wallet", _wallet]);
 
     private async Task<string> ReadAsync(params string[] arguments)
@@ -148,12 +132,4 @@ public sealed class HolderCommandTests : IAsyncLifetime
     private async Task<string> ProposeAsync() =>
         (await _network.RunAsync("node", "set-parameter", "ChallengeWindows", "512", "--keys", _network.WriteKeys(), "--json"))
         .Json().GetProperty("proposal").GetString()!;
-
-    private sealed class EarlierGateway : DelegatingHandler
-    {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            request.RequestUri!.AbsolutePath.EndsWith("/stakes", StringComparison.Ordinal)
-                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.NotFound) { Content = new StringContent("no such route") })
-                : base.SendAsync(request, cancellationToken);
-    }
 }

@@ -43,9 +43,6 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
             await WriteAsync(engine, db => db.RunScriptAsync(write));
             await AssertCountedAsync(engine);
         }
-
-        // Release 1.1 does not write to a database with any other schema version.
-        await WriteAsync(engine, static async db => Assert.Equal(4, await db.NumberAsync("SELECT max(version) FROM migration")));
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
@@ -64,7 +61,7 @@ public sealed class UsageTests(Networks networks, ITestOutputHelper output) : ID
     }
 
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
-    public async Task Waiting_files_are_counted_without_a_scan_also_after_an_older_release_has_restored_them(Database database)
+    public async Task Waiting_files_are_counted_without_a_scan_also_if_only_their_own_stamp_is_stale(Database database)
     {
         using ISqlEngine engine = await CreateAsync(database, blobs: 100);
         Cost none = await MeasureAsync(engine, static (db, _) => FindWaitingAsync(db));

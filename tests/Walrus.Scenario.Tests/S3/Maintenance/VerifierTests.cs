@@ -27,9 +27,9 @@ public sealed class VerifierTests(Networks networks)
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Every_missing_column_counts_although_each_node_still_has_its_first(bool hasOlderNodes)
+    public async Task Every_missing_column_counts_although_each_node_still_has_its_first(bool hasOfficialNodes)
     {
-        INodeTransport transport = hasOlderNodes ? new OlderNodes() : new MemoryTransport();
+        INodeTransport transport = hasOfficialNodes ? new OfficialNodes() : new MemoryTransport();
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Transport = transport });
         (TestBucket bucket, BlobId blob) = await PutAsync(network, "compact");
         foreach (WalrusTestNode node in network.Nodes)
@@ -122,8 +122,8 @@ public sealed class VerifierTests(Networks networks)
     private static (ISliverStore Store, SliverKey Key)[] ListSlivers(WalrusNetwork network, BlobId blob) =>
         [.. from node in network.Nodes from key in node.Store.ListSlivers(blob) select (node.Store, key)];
 
-    /// <summary>Simulates nodes of an older release. Those nodes have no HTTP route for listing their slivers.</summary>
-    private sealed class OlderNodes : INodeTransport
+    /// <summary>Simulates nodes with only the official API, which has no route for listing slivers.</summary>
+    private sealed class OfficialNodes : INodeTransport
     {
         private readonly MemoryTransport _inner = new();
 

@@ -13,7 +13,6 @@ namespace Walrus.Scenario.Tests.Server.Disks;
 [Suite(Suite.Upgrades), Needs(Tool.Root)]
 public sealed class DiskCampaign : IAsyncDisposable
 {
-    private const string Release11 = "1116cca4";
     private const int Shards = 10;
     private const long DiskBytes = 256 << 20;
 
@@ -35,9 +34,9 @@ public sealed class DiskCampaign : IAsyncDisposable
     private string Data => Path.Combine(_root.Path, "data");
 
     [Fact]
-    public async Task A_server_from_release_1_1_migrates_to_four_disks_and_survives_disk_failures()
+    public async Task A_server_from_release_1_6_migrates_to_four_disks_and_survives_disk_failures()
     {
-        await StartAsync(await ReleasedServer.BuildAsync(Release11));
+        await StartAsync(await ReleasedServer.BuildAsync(ReleasedServer.Release16));
         await _load.WaitForStoresAsync(60);
         await MoveOntoFourDisksAsync();
         await EraseAsync(_disks[0]);
@@ -129,9 +128,8 @@ public sealed class DiskCampaign : IAsyncDisposable
         await ExpectWholeAndStopAsync("all is well");
     }
 
-    /// <summary>Checks that the server is healthy. The network still uses the 1.1 rules, so that one problem is expected.</summary>
     private static bool IsIntact(NetworkStatusBody status) =>
-        status.IsSettled() && status.DiskTolerance == Intact && status.Processes[0].Problems is [] or [{ Name: "rules_outdated" }];
+        status.IsSettled() && status.DiskTolerance == Intact && status.Processes[0].Problems is [];
 
     private static bool IsDegradedBy(NetworkStatusBody status, string problem) =>
         status is { Status: NetworkStatusBody.Degraded, DiskTolerance.Writes: 0 } && status.Has(problem);

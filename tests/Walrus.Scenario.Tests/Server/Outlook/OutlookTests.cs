@@ -232,23 +232,6 @@ public sealed class OutlookTests
         Assert.Contains(Parse(open).Outlook!, static entry => entry.Kind == "disk");
     }
 
-    [Fact]
-    public async Task The_status_command_explains_that_an_older_server_reports_no_outlook_or_jobs()
-    {
-        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10 });
-        JsonObject status = JsonNode.Parse(await network.Gateway.GetStringAsync(Route))!.AsObject();
-        Assert.True(status.Remove("outlook") && status["processes"]![0]!.AsObject().Remove("jobs"));
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(["--urls", "http://127.0.0.1:0"]);
-        builder.Logging.ClearProviders();
-        await using WebApplication older = builder.Build();
-        older.Run(http => http.Response.WriteAsync(status.ToJsonString()));
-        await older.StartAsync();
-        Uri url = new(older.Urls.Single());
-
-        Assert.Contains("before 1.2, so it cannot say what runs out", (await RunAsync(url)).Out, StringComparison.Ordinal);
-        Assert.Contains("before 1.2, so its jobs are not listed", (await RunAsync(url, "--jobs")).Out, StringComparison.Ordinal);
-    }
-
     private static async Task<OutlookBody> FindAsync(WalrusNetwork network, string name)
     {
         await RefreshAsync(network.Services(0));

@@ -79,6 +79,13 @@ internal sealed class S3Cluster(string database, int nodes, int gateways) : IAsy
         await Until($"process {process} is ready", () => IsReadyAsync(process));
     }
 
+    /// <summary>Stops a process, and starts this release in its place until that exits. Returns the exit code and the output.</summary>
+    public async Task<(int ExitCode, string Output)> RunToEndAsync(int process)
+    {
+        Assert.Equal(0, await this[process].TerminateAsync());
+        return await ServerProcessHandle.RunToEndAsync(ArgumentsOf(process), EnvironmentOf(process));
+    }
+
     /// <summary>Kills a process and starts it again, without waiting for it to become ready.</summary>
     public async Task CrashAsync(int process)
     {

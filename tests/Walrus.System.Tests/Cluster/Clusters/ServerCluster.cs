@@ -238,9 +238,6 @@ internal sealed class ServerCluster : IAsyncDisposable
                 Development = true,
             },
             new KeyRing(KeysFolder, seed: null));
-        // Remove the parameters and features that an earlier release does not know. The genesis encodes a feature as an empty account.
-        if (_plan.Server != ClusterPlan.PresentServer)
-            genesis = genesis with { Parameters = [], Accounts = genesis.Accounts.RemoveAll(static account => account.Balance == 0) };
         await File.WriteAllBytesAsync(GenesisFile, BcsFormat.ToBytes(genesis));
         if (_plan.Blocks == 0)
             return;

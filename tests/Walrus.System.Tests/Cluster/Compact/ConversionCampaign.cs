@@ -8,7 +8,7 @@ using Walrus.System.Tests.Cluster.Upgrades;
 
 namespace Walrus.System.Tests.Cluster.Compact;
 
-/// <summary>Converts a bucket that release 1.2 has filled.</summary>
+/// <summary>Converts a bucket that release 1.6 has filled with full blobs.</summary>
 [Suite(Suite.Compact)]
 [Collection(nameof(BusyClusterCollection))]
 public sealed class ConversionCampaign : IAsyncDisposable
@@ -75,8 +75,8 @@ public sealed class ConversionCampaign : IAsyncDisposable
     /// <summary>Stores packed files, small blobs, an object of several blobs, a multipart object and a delete marker.</summary>
     private async Task StartOldBucketAsync()
     {
-        await _server.StartAsync(await ReleasedServer.BuildAsync(ReleasedServer.Release12));
-        await _bucket.CreateAsync();
+        await _server.StartAsync(await ReleasedServer.BuildAsync(ReleasedServer.Release16));
+        await _bucket.CreateAsync("full");
         foreach (int length in (int[])[0, .. Enumerable.Repeat(4000, 20), 100_000, 1_000_000, 30 << 20])
             await _bucket.PutAsync(length);
         await _bucket.PutInPartsAsync("parts", 11 << 20);
@@ -84,13 +84,11 @@ public sealed class ConversionCampaign : IAsyncDisposable
         await _server.AdvanceAsync(TimeSpan.FromMinutes(10));
     }
 
-    /// <summary>Starts this release, which votes for its rules. They begin two epochs later.</summary>
     private async Task<S3SpaceBody> UpgradeAsync()
     {
         await _server.StopAsync();
         await _server.StartAsync();
-        await _server.ControlAsync("clock/advance", new { epochs = 3 });
-        return await _bucket.UntilAsync("the catalog is upgraded", static space => space.FullBytes > 0);
+        return await _bucket.UntilAsync("this release serves the bucket", static space => space.FullBytes > 0);
     }
 
     private async Task CrashAtAsync(long fullBytes)

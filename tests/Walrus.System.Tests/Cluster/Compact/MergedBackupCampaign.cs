@@ -5,7 +5,7 @@ using Walrus.System.Tests.Cluster.Upgrades;
 
 namespace Walrus.System.Tests.Cluster.Compact;
 
-/// <summary>Restores archives of release 1.2 and of this release after this release has merged small blobs for a month.</summary>
+/// <summary>Restores archives of release 1.6 and of this release after this release has merged small blobs for a month.</summary>
 [Suite(Suite.Backups)]
 [Collection(nameof(BusyClusterCollection))]
 public sealed class MergedBackupCampaign : IAsyncDisposable
@@ -25,9 +25,9 @@ public sealed class MergedBackupCampaign : IAsyncDisposable
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(false, false)]
-    public async Task An_archive_restores_every_undeleted_object_after_a_month_of_merging(bool isFromRelease12, bool holds)
+    public async Task An_archive_restores_every_undeleted_object_after_a_month_of_merging(bool isFromRelease16, bool holds)
     {
-        string program = isFromRelease12 ? await ReleasedServer.BuildAsync(ReleasedServer.Release12) : ClusterPlan.PresentServer;
+        string program = isFromRelease16 ? await ReleasedServer.BuildAsync(ReleasedServer.Release16) : ClusterPlan.PresentServer;
         _server.Options.AddRange("--nodes", "4", "--shards", "100", "--epoch", "1d");
         await _server.StartAsync(program);
         StoredVersion[] doomed = await FillAsync();

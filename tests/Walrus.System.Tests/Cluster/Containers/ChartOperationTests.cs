@@ -2,6 +2,7 @@ using System.Net;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Walrus.Client.Json;
+using Walrus.Cluster.Tests.Upgrades;
 using Walrus.Support.Stores;
 
 namespace Walrus.System.Tests.Cluster.Containers;
@@ -27,12 +28,12 @@ public sealed class ChartOperationTests(Lab lab, LabKubernetes cluster) : IClass
     [Fact]
     public async Task No_request_fails_and_no_object_is_lost_through_an_upgrade_lost_pods_and_a_new_node()
     {
-        await InstallRelease15Async();
+        await InstallRelease16Async();
         using AmazonS3Client s3 = await cluster.ConnectAsync();
         await using ObjectLoad load = new(s3);
 
-        await load.AssertSurvivesAsync("release 1.5 runs", static () => Task.CompletedTask);
-        await load.AssertSurvivesAsync("the chart is upgraded from 1.5", UpgradeAsync);
+        await load.AssertSurvivesAsync("release 1.6 runs", static () => Task.CompletedTask);
+        await load.AssertSurvivesAsync("the chart is upgraded from 1.6", UpgradeAsync);
         await load.AssertSurvivesAsync("the orderer's pod is deleted", DeleteOrdererAsync);
         await load.AssertSurvivesAsync("a node loses its volume", ReplaceVolumeAsync);
         await load.AssertSurvivesAsync("a fifth node is added", AddNodeAsync);
@@ -98,16 +99,14 @@ public sealed class ChartOperationTests(Lab lab, LabKubernetes cluster) : IClass
         async () => (await lab.TryRunAsync($"kubectl -n walrus logs {pod}")).Output.Contains(text, StringComparison.Ordinal),
         limit: TimeSpan.FromMinutes(5));
 
-    private async Task InstallRelease15Async()
+    private async Task InstallRelease16Async()
     {
-        string released = await lab.LoadRelease15Async(), current = await lab.LoadImageAsync();
-        // That chart has no choice of a database, so the upgrade must work without one.
-        string install = LabKubernetes.Commands(Page, "Install the chart").TrimEnd()
-            .Replace("--set database.acceptSingle=true", "", StringComparison.Ordinal);
+        string released = await lab.LoadReleaseAsync(ReleasedServer.Release16), current = await lab.LoadImageAsync();
+        string install = LabKubernetes.Commands(Page, "Install the chart").TrimEnd();
         await File.WriteAllTextAsync(Path.Combine(lab.Folder, "values.yaml"), Values);
         await lab.RunAsync($"""
             for image in {released} {current}; do docker tag $image {Lab.Registry}/$image; docker push --quiet {Lab.Registry}/$image; done
-            cd {Lab.Release15Source}
+            cd {ReleasedServer.SourceOf(ReleasedServer.Release16)}
             {install} -f $LAB/values.yaml --set image.tag={released.Split(':')[1]}
             """);
         await cluster.WaitForPodsAsync();
@@ -117,14 +116,14 @@ public sealed class ChartOperationTests(Lab lab, LabKubernetes cluster) : IClass
     {
         string[] database = await cluster.ListPodsAsync(".metadata.uid", "app.kubernetes.io/component=postgres");
 
-        // The two images have the same version until the next release, so the old one was installed by a tag of its own.
+        // The old image was installed by a tag of its own.
         string commands = LabKubernetes.Commands(Page, "Upgrade");
         await lab.RunAsync(commands.Replace("-values", "-values --set image.tag=", StringComparison.Ordinal));
 
         string image = await lab.LoadImageAsync();
         string[] servers = await cluster.ListPodsAsync(".spec.containers[0].image", "app.kubernetes.io/component in (node, gateway)");
         Assert.Equal(6, servers.Count(server => server.EndsWith(image, StringComparison.Ordinal)));
-        Assert.DoesNotContain("S3Encoding", await cluster.KubectlAsync("get pod walrus-gateway-0 -o yaml"), StringComparison.Ordinal);
+        Assert.Contains("S3Encoding", await cluster.KubectlAsync("get pod walrus-gateway-0 -o yaml"), StringComparison.Ordinal);
         Assert.Equal(database, await cluster.ListPodsAsync(".metadata.uid", "app.kubernetes.io/component=postgres"));
     }
 

@@ -1,3 +1,4 @@
+using Walrus.Support.Servers;
 using static Walrus.System.Tests.Cluster.Containers.DockerHost;
 
 namespace Walrus.System.Tests.Cluster.Containers;
@@ -27,28 +28,22 @@ public sealed class ComposeTests(Lab lab) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_objects_of_release_1_5_outlive_an_upgrade_with_its_own_file()
+    public async Task The_objects_of_release_1_6_outlive_an_upgrade_with_its_own_file()
     {
-        // The file names its image by this tag, which may also be that of this clone's image.
-        const string Tag = "walrus-server:1.5.0";
-        string released = await lab.LoadRelease15Async();
-        try
-        {
-            await _host.RunAsync($"""
-                mkdir deploy; cp {Lab.Release15Source}/deploy/compose.yaml deploy
-                docker tag {released} {Tag}
-                {Manual("One server with Compose")}
-                """);
-        }
-        finally
-        {
-            await _host.RunAsync($"docker tag walrus-server:latest {Tag}");
-        }
-
+        // The file names its image by this tag.
+        const string Tag = "walrus-server:1.6.0";
+        string released = await lab.LoadReleaseAsync(ReleasedServer.Release16);
+        await _host.RunAsync($"""
+            mkdir deploy; cp {ReleasedServer.SourceOf(ReleasedServer.Release16)}/deploy/compose.yaml deploy
+            docker tag {released} {Tag}
+            {Manual("One server with Compose")}
+            """);
         await _host.StoreAsync(Exec);
-        await _host.RunAsync($"{OneServer} up --wait");
+        await _host.RunAsync($"docker tag walrus-server:latest {Tag}; {OneServer} up --wait");
 
-        Assert.Equal("true", await _host.RunAsync($"{Exec} printenv WALRUS_IMAGE"));
+        Assert.Equal(
+            await _host.RunAsync("docker image inspect -f {{.Id}} walrus-server:latest"),
+            await _host.RunAsync($"docker inspect -f {{{{.Image}}}} $({OneServer} ps -q walrus)"));
         Assert.Matches("(?m)data +/home/app/.local/share/walrus/server$", await _host.RunAsync($"{OneServer} logs"));
         await _host.AssertHasPhotoAsync(Exec);
     }

@@ -1,3 +1,4 @@
+using Walrus.Support.Servers;
 using static Walrus.System.Tests.Cluster.Containers.DockerHost;
 
 namespace Walrus.System.Tests.Cluster.Containers;
@@ -140,7 +141,7 @@ public sealed class DockerTests(Lab lab) : IAsyncLifetime
     [InlineData("0")]
     public async Task A_data_folder_in_the_layer_of_release_1_5_is_missed_until_the_manual_has_copied_it(string user)
     {
-        string released = await lab.LoadRelease15Async();
+        string released = await lab.LoadReleaseAsync(ReleasedServer.Release15);
         await _host.RunAsync($"""
             docker run --rm --user 0 -v walrus:/data --entrypoint chown {released} {user}:{user} /data
             docker run -d --name walrus --user {user} -v walrus:/data {Ports} {released} serve /data

@@ -28,9 +28,6 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>The arguments that run a program in the lab's network.</summary>
     internal string[] Enter { get; private set; } = [];
 
-    /// <summary>The folder into which release 1.5's source is unpacked by <see cref="LoadRelease15Async"/>.</summary>
-    internal static string Release15Source => ReleasedServer.SourceOf(ReleasedServer.Release15);
-
     public async ValueTask InitializeAsync()
     {
         _machine = StartProcess([Path.Combine(Repository.Root, "tests", "lab", "up.sh")]);
@@ -73,17 +70,18 @@ public sealed class Lab : IAsyncLifetime
         return $"walrus-server:{typeof(Hosting.WalrusServer).Assembly.GetName().Version!.ToString(3)}";
     });
 
-    /// <summary>Builds the image of release 1.5 once, and returns its name in the Docker engine.</summary>
-    public Task<string> LoadRelease15Async() => Once(ReleasedServer.Release15, async () =>
+    /// <summary>Builds the image of an earlier release once, and returns its name in the Docker engine.</summary>
+    public Task<string> LoadReleaseAsync(string commit) => Once(commit, async () =>
     {
-        await ReleasedServer.BuildCommandAsync(ReleasedServer.Release15);
-        await RunOutsideAsync($"cd {Release15Source}; dotnet restore src/Walrus.Server; dotnet restore src/Walrus.Cli");
+        await ReleasedServer.BuildCommandAsync(commit);
+        string source = ReleasedServer.SourceOf(commit), tag = $"released-{commit}";
+        await RunOutsideAsync($"cd {source}; dotnet restore src/Walrus.Server; dotnet restore src/Walrus.Cli");
         // As variables, these properties also reach the separate build of the command, which must run on the lab's newer runtime.
         await RunAsync($"""
-            cd {Release15Source}
-            RunAnalyzers=false RollForward=Major dotnet publish src/Walrus.Server -t:PublishContainer -p:ContainerImageTag=released-1.5
+            cd {source}
+            RunAnalyzers=false RollForward=Major dotnet publish src/Walrus.Server -t:PublishContainer -p:ContainerImageTag={tag}
             """);
-        return "walrus-server:released-1.5";
+        return $"walrus-server:{tag}";
     });
 
     /// <summary>

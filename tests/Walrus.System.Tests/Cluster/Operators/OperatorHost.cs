@@ -16,11 +16,10 @@ internal sealed record Release(string[] Server, string Command)
 {
     public static Release Current { get; } = new(HostCluster.Server, Path.Combine(AppContext.BaseDirectory, "walrus.dll"));
 
-    /// <summary>Returns release 1.0.0, which is built from the Git history on first use.</summary>
-    public static Task<Release> BuildFirstAsync() => BuildAsync(ReleasedServer.Release10);
-
-    public static async Task<Release> BuildAsync(string commit) =>
-        new(["dotnet", await ReleasedServer.BuildAsync(commit)], await ReleasedServer.BuildCommandAsync(commit));
+    /// <summary>Returns release 1.6.0, which is built from the Git history on first use.</summary>
+    public static async Task<Release> BuildPreviousAsync() => new(
+        ["dotnet", await ReleasedServer.BuildAsync(ReleasedServer.Release16)],
+        await ReleasedServer.BuildCommandAsync(ReleasedServer.Release16));
 }
 
 /// <summary>
@@ -77,9 +76,8 @@ internal sealed class OperatorHost(TestHost host, TestHost client) : IDisposable
         Dictionary<string, string> environment = new() { ["DOTNET_TC_CallCountThreshold"] = "7d0", ["TMPDIR"] = host.Folder };
         string[] listener = ["--bind", "0.0.0.0", "--gateway-port", $"{HostCluster.GatewayPort}"];
 
-        // The client is another host, and stores without a token. Earlier releases allow that by default.
-        string[] open = program.SequenceEqual(HostCluster.Server) ? ["--open-gateway", "true"] : [];
-        string[] command = [.. program, "--data", "data", .. listener, .. open, .. options];
+        // The client is another host, and stores without a token.
+        string[] command = [.. program, "--data", "data", .. listener, "--open-gateway", "true", .. options];
         if (Service is null)
         {
             Service = host.Start(command, environment);

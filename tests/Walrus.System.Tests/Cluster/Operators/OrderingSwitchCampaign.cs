@@ -8,20 +8,18 @@ using Walrus.System.Tests.Cluster.Upgrades;
 
 namespace Walrus.System.Tests.Cluster.Operators;
 
-/// <summary>Upgrades a network that predates committee ordering, and then enables committee ordering by a vote.</summary>
+/// <summary>Upgrades a network that one operator orders, and then enables committee ordering by a vote.</summary>
 [Suite(Suite.Operators)]
 [Needs(Tool.Hosts)]
 public sealed class OrderingSwitchCampaign(ITestOutputHelper output)
 {
-    private const string OldRelease = "3e60afb";
-
     private static readonly string[] Options =
         ["--nodes", "4", "--shards", "20", "--epoch", "20s", "--node-base-port", $"{HostCluster.NodeBasePort}", "--dev", "false"];
 
     [Fact]
     public async Task Blobs_and_proofs_remain_valid_after_switching_to_committee_ordering()
     {
-        string[] oldServer = ["dotnet", await ReleasedServer.BuildAsync(OldRelease)];
+        string[] oldServer = ["dotnet", await ReleasedServer.BuildAsync(ReleasedServer.Release16)];
         await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);
         OperatorHost owner = await network.AddAsync();
         await owner.StartAsync(oldServer, Options);

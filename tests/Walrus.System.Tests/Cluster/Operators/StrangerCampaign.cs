@@ -68,7 +68,7 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
     [Fact]
     public async Task A_rich_operator_cannot_outbid_the_extension_of_an_expiring_blob()
     {
-        Release old = await Release.BuildFirstAsync();
+        Release old = await Release.BuildPreviousAsync();
         await _network.FoundAsync(operators: 4, epoch: "1h", change: genesis => Enrich(genesis, _network.Operators[3]));
         await _network.UntilAsync("the network stores", async () => await new BlobLoad(_network).TryStoreAsync(Witness) is null);
         ObjectId first = (await Witness.Blobs.StoreAsync(new byte[1000], epochs: 1)).Object!.Value;
@@ -82,12 +82,12 @@ public sealed class StrangerCampaign(ITestOutputHelper output) : IAsyncLifetime
         Task attack = rich.RunAsync(maxFee: 100_000 * Stranger.Wal, ending.Token);
         try
         {
-            await _network.UntilAsync("a store costs more than a client of 1.0 offers", async () =>
+            await _network.UntilAsync("a store costs more than the default offer", async () =>
                 (await Witness.Ledger.GetInfoAsync()).Fees is { } fees && fees.StoreFee.Value > 4 * fees.DefaultMaxFee.Value);
             await ExtendAsync("this release", () =>
                 new AccountClient(Witness.Ledger, owner).SubmitAsync(new TransactionBuilder().Add(new ExtendBlob(first, 1))));
             Witness.Release = old;
-            await ExtendAsync("the command of 1.0", () =>
+            await ExtendAsync("the command of 1.6", () =>
                 Witness.RunAsync($"walrus extend --blob-obj-id {second} --epochs-extended 1 --wallet keys/gateway.account.key"));
         }
         finally

@@ -10,7 +10,7 @@ using Walrus.Ledger.Transactions;
 namespace Walrus.System.Tests.Cluster.Operators;
 
 /// <summary>
-/// Compares four operators of this release with four of 1.0.0. The same load alternates between the two networks, so that background
+/// Compares four operators of this release with four of 1.6.0. The same load alternates between the two networks, so that background
 /// activity affects both equally.
 /// </summary>
 [Suite(Suite.Strangers)]
@@ -21,10 +21,10 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
     private const int Accounts = 1000, EachInRound = 4, WarmUpRounds = 6, Rounds = 5, LoneInRound = 12;
 
     [Fact]
-    public async Task Every_transfer_succeeds_while_throughput_is_compared_with_release_1_0()
+    public async Task Every_transfer_succeeds_while_throughput_is_compared_with_release_1_6()
     {
         await using OperatorNetwork current = await OperatorNetwork.CreateAsync(output), old = await OperatorNetwork.CreateAsync(output);
-        Load[] loads = [await Load.StartAsync(current, Release.Current), await Load.StartAsync(old, await Release.BuildFirstAsync())];
+        Load[] loads = [await Load.StartAsync(current, Release.Current), await Load.StartAsync(old, await Release.BuildPreviousAsync())];
         await MeasureInTurnsAsync(loads, WarmUpRounds);
         foreach (int roundTripMs in new[] { 0, 100 })
         {
@@ -40,7 +40,7 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
             Report("a lone store", static figures => figures.StoreMs);
 
             void Report(string what, Func<Figures, double> time) => Timing.Report(
-                $"{what} at {roundTripMs} ms, against 1.0", Median(rounds.Select(round => time(round.Now) / time(round.Then))), target: 1);
+                $"{what} at {roundTripMs} ms, against 1.6", Median(rounds.Select(round => time(round.Now) / time(round.Then))), target: 1);
         }
     }
 
@@ -98,7 +98,7 @@ public sealed class ThroughputCampaign(ITestOutputHelper output)
             double processorMs = (await GetProcessorTimeAsync() - processor).TotalMilliseconds / (Accounts * EachInRound);
 
             Figures figures = new(perSecond, Median(sendersMs) / EachInRound, processorMs, transfer, store);
-            network.Note($"{(network.Operators[0].Release == Release.Current ? "This release" : "Release 1.0")}: {perSecond:F0} a second "
+            network.Note($"{(network.Operators[0].Release == Release.Current ? "This release" : "Release 1.6")}: {perSecond:F0} a second "
                 + $"at {figures.LoadedMs:F0} ms and {processorMs:F2} ms of processor; alone {transfer:F0} ms, a store {store:F0} ms.");
             return figures;
         }

@@ -1,16 +1,15 @@
 using System.Text.Json;
+using Walrus.Ledger.Networks;
 using Walrus.System.Tests.Cluster.Operators;
-using static Walrus.Support.Servers.ReleasedServer;
 
 namespace Walrus.System.Tests.Cluster.Upgrades;
 
-/// <summary>Four operators upgrade from an earlier release one at a time under load, and then vote to enable the new rules.</summary>
+/// <summary>Four operators upgrade from release 1.6 one at a time under load, and then vote for a rule that they lack.</summary>
 [Suite(Suite.Upgrades)]
 [Needs(Tool.Hosts)]
 public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Adopt = "walrus node adopt-rules --keys keys";
-    private const string Propose = "walrus node enable-feature OpenNetwork --propose --keys keys --json";
 
     private OperatorNetwork _network = null!;
     private Release _old = null!;
@@ -21,16 +20,11 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
 
     public ValueTask DisposeAsync() => _network.DisposeAsync();
 
-    /// <summary>Release 1.0 is included because its networks start with no features enabled.</summary>
-    [Theory]
-    [InlineData(Release10)]
-    [InlineData(Release12)]
-    [InlineData(Release13)]
-    [InlineData(Release14)]
-    public async Task New_features_are_enabled_only_after_all_operators_have_upgraded(string release)
+    [Fact]
+    public async Task Operators_upgrade_one_at_a_time_and_then_adopt_a_missing_rule()
     {
-        _old = await Release.BuildAsync(release);
-        await _network.FoundAsync(operators: 4, epoch: "40s", _old);
+        _old = await Release.BuildPreviousAsync();
+        await _network.FoundAsync(operators: 4, epoch: "40s", _old, WithoutBalancedBlobs);
         BlobLoad load = new(_network);
         string early = await StoreWithOldClientAsync(Operators[0], "early");
         using CancellationTokenSource ending = new();
@@ -40,11 +34,8 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
             foreach (OperatorHost each in Operators.Take(3))
                 await UpgradeAsync(each);
             await AssertOldReleaseTakesPartAsync(Operators[3]);
-            foreach (string command in ListVotesFor(release))
-                Assert.Contains(Operators[3].Name, await Operators[0].RunAsync($"! {command} 2>&1"), StringComparison.Ordinal);
-
             await UpgradeAsync(Operators[3]);
-            await VoteAsync(release);
+            await VoteAsync();
         }
         finally
         {
@@ -56,29 +47,25 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         await load.ReadAllAsync(Operators[2]);
         await ReadWithOldClientAsync(Operators[0], early, "early");
         await ReadWithOldClientAsync(Operators[0], await StoreWithOldClientAsync(Operators[0], "late"), "late");
-        if (release != Release10)
-            await KeepWithOldClientAsync(Operators[0]);
+        await KeepWithOldClientAsync(Operators[0]);
         _network.Note($"{load}. {await Operators[1].RunAsync("walrus verify ledger $WALRUS_URL --genesis genesis.bin")}");
     }
 
-    [Theory]
-    [InlineData(Release10)]
-    [InlineData(Release11)]
-    [InlineData(Release12)]
-    [InlineData(Release13)]
-    [InlineData(Release14)]
-    [InlineData(Release15)]
-    [InlineData(Release16)]
-    public async Task Old_clients_work_on_a_new_network(string release)
+    [Fact]
+    public async Task The_command_of_release_1_6_works_on_a_new_network()
     {
-        _old = await Release.BuildAsync(release);
+        _old = await Release.BuildPreviousAsync();
         await _network.FoundAsync(operators: 4, epoch: "1h");
         await UntilFeesAsync();
         await ReadWithOldClientAsync(Operators[0], await StoreWithOldClientAsync(Operators[0], "new"), "new");
     }
 
-    /// <summary>Returns the commands that enable the rules that are missing from a network founded with the given release.</summary>
-    private static string[] ListVotesFor(string release) => release == Release10 ? [Propose, Adopt] : [Adopt];
+    /// <summary>Makes the network one that release 1.4 could have founded. A genesis encodes a feature as an empty account.</summary>
+    private static Genesis WithoutBalancedBlobs(Genesis genesis)
+    {
+        var mark = Assert.Single((genesis with { Accounts = [] }).With(Feature.BalancedBlobs).Accounts);
+        return genesis with { Accounts = genesis.Accounts.Remove(mark) };
+    }
 
     private async Task UpgradeAsync(OperatorHost each)
     {
@@ -106,19 +93,16 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
         });
     }
 
-    private async Task VoteAsync(string release)
+    private async Task VoteAsync()
     {
         // A proposal expires at the end of its epoch, so vote when one begins, and again in the next if that took too long.
         await UntilNextEpochAsync();
-        if (release == Release10)
-            await VoteForOpenNetworkAsync();
-        int features = release switch { Release10 => 8, Release12 => 4, _ => 1 };
-        await _network.UntilAsync("the features are on", async () =>
+        await _network.UntilAsync("the feature is on", async () =>
         {
             await AdoptAsync(Operators[0]);
             await Task.WhenAll(Operators.Skip(1).Take(2).Select(AdoptAsync));
             await UntilNextEpochAsync();
-            return (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == features;
+            return (await Operators[0].GetEventsAsync("ProtocolVersionUpdated")).Length == 1;
         });
         await UntilFeesAsync();
     }
@@ -136,12 +120,6 @@ public sealed class FeatureVoteCampaign(ITestOutputHelper output) : IAsyncLifeti
     {
         var epoch = (await Operators[0].Ledger.GetInfoAsync()).Epoch;
         await _network.UntilAsync("an epoch has begun", async () => (await Operators[0].Ledger.GetInfoAsync()).Epoch != epoch);
-    }
-
-    private async Task VoteForOpenNetworkAsync()
-    {
-        JsonElement proposal = JsonElement.Parse(await Operators[0].RunAsync(Propose)).GetProperty("proposal");
-        await Task.WhenAll(Operators.Skip(1).Take(2).Select(each => each.RunAsync($"walrus node vote {proposal} --keys keys")));
     }
 
     private Task UntilFeesAsync() =>

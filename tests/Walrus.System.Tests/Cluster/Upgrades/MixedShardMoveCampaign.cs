@@ -10,12 +10,11 @@ namespace Walrus.System.Tests.Cluster.Upgrades;
 [Needs(Tool.Hosts)]
 public sealed class MixedShardMoveCampaign(ITestOutputHelper output)
 {
-    [Theory]
-    [InlineData(ReleasedServer.Release16)]
-    public async Task Shards_move_between_old_and_new_releases_in_both_directions(string release)
+    [Fact]
+    public async Task Shards_move_between_old_and_new_releases_in_both_directions()
     {
         await using OperatorNetwork network = await OperatorNetwork.CreateAsync(output);
-        await network.FoundAsync(operators: 4, epoch: "20s", await Release.BuildAsync(release));
+        await network.FoundAsync(operators: 4, epoch: "20s", await Release.BuildPreviousAsync());
         IReadOnlyList<OperatorHost> operators = network.Operators;
         foreach (OperatorHost upgraded in operators.Skip(2))
         {
