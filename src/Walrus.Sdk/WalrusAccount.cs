@@ -1,4 +1,3 @@
-using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Sdk;
@@ -28,7 +27,7 @@ public sealed class WalrusAccount : IDisposable
         if (!File.Exists(path) && SecretContent.MayBeKey(path))
             throw new FileNotFoundException("There is no key file with the given name, which is not shown because it may be a key.");
         return FromSeed(
-            AccountKeyFile.Parse(TextFile.Read(path))
+            AccountKeyFile.Parse(File.ReadAllText(path))
             ?? throw new InvalidDataException($"'{path}' is not a key file: {AccountKeyFile.Expected}."));
     }
 

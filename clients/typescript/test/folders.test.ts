@@ -44,10 +44,10 @@ test('ignored paths are left out and reported', async (t) => {
   assert.deepEqual(ignored.sort(), ['.git/', '.walrusignore', 'a/.env.local', 'a/b.log', 'c.map']);
 });
 
-test('rules may be saved as UTF-16', async (t) => {
+test('rules that are not in UTF-8 are refused', async (t) => {
   const folder = await temporaryFolder(t, { a: '', 'b.log': '' });
   await writeFile(join(folder, '.walrusignore'), utf16('*.log\r\n'));
-  assert.deepEqual(await pathsOf(folder), ['a']);
+  await assert.rejects(pathsOf(folder), /\.walrusignore is not in UTF-8/);
 });
 
 test('rules have the syntax of .gitignore', () => {

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Walrus.Cli.Options;
-using Walrus.Client.Text;
 using Walrus.Core;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
@@ -73,7 +72,7 @@ internal sealed record OperatorFile(NodeIdentity Node, Address Gateway, Address 
         {
             if (new FileInfo(path).Length > MaxBytes)
                 throw new FormatException($"It has more than {MaxBytes} bytes.");
-            using JsonDocument json = JsonDocument.Parse(TextFile.Read(path));
+            using JsonDocument json = JsonDocument.Parse(File.ReadAllText(path));
             string Text(string name) => json.RootElement.TryGetProperty(name, out JsonElement value) && value.ToString() is { } text
                 ? text
                 : throw new FormatException($"It has no {name}.");

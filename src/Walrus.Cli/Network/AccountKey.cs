@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Walrus.Cli.Configuration;
-using Walrus.Client.Text;
 using Walrus.Ledger.Accounts;
 using Walrus.Sdk;
 
@@ -44,7 +43,7 @@ internal static class AccountKey
         if (!File.Exists(path))
             throw new CommandFailedException($"There is no key file '{path}'.", $"Check the path after {option}.");
 
-        return AccountKeyFile.Parse(TextFile.Read(path)) ?? throw new CommandFailedException(
+        return AccountKeyFile.Parse(File.ReadAllText(path)) ?? throw new CommandFailedException(
             $"'{path}' is not a key file: {AccountKeyFile.Expected}.",
             $"Restore the file from a backup, or choose another one with {option}.");
     }

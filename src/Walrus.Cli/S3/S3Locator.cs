@@ -5,7 +5,6 @@ using Walrus.Cli.Output;
 using Walrus.Client.Files;
 using Walrus.Client.Http;
 using Walrus.Client.S3;
-using Walrus.Client.Text;
 
 namespace Walrus.Cli.S3;
 
@@ -80,7 +79,7 @@ internal sealed class S3Locator
         string file = Path.Combine(served?.Root ?? parsed.GetValue(_data) ?? ServedFolder.Implied, "s3.env");
         try
         {
-            return S3Environment.Parse($"'{file}'", TextFile.Decode(await File.ReadAllBytesAsync(file, cancellationToken)), served);
+            return S3Environment.Parse($"'{file}'", await File.ReadAllTextAsync(file, cancellationToken), served);
         }
         catch (IOException ex) when (ex is FileNotFoundException or DirectoryNotFoundException)
         {

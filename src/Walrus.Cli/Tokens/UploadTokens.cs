@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.CommandLine;
 using Walrus.Cli.Output;
-using Walrus.Client.Text;
 
 namespace Walrus.Cli.Tokens;
 
@@ -52,7 +51,7 @@ internal sealed class UploadTokens
         }
 
         // Do not include the value in the message, because it may be the secret itself.
-        return File.Exists(file) ? TextFile.Read(file) : throw new CommandFailedException(
+        return File.Exists(file) ? File.ReadAllText(file) : throw new CommandFailedException(
             $"The file given for {option.Name} does not exist.", "Expected the name of a file: other users can see a command line.");
     }
 

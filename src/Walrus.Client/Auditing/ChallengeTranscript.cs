@@ -36,7 +36,7 @@ internal sealed record ChallengeTranscript(
 
     /// <inheritdoc cref="Read"/>
     internal static ChallengeTranscript Parse(ReadOnlyMemory<byte> file) =>
-        JsonSerializer.Deserialize(TextFile.ToUtf8(file).Span, TranscriptJson.Default.ChallengeTranscript)
+        JsonSerializer.Deserialize(TextFile.Decode(file.Span), TranscriptJson.Default.ChallengeTranscript)
         ?? throw new JsonException("A transcript must be a JSON object.");
 }
 

@@ -19,8 +19,8 @@ internal sealed class WrongFileException(string predicate, string advice) : Exce
 }
 
 /// <summary>
-/// Reads the files that users download from a network and share. The server, the CLI and the client all use it. JSON may have any encoding
-/// that <see cref="TextFile"/> supports. Every method throws <see cref="WrongFileException"/> for unexpected content.
+/// Reads the files that users download from a network and share. The server, the CLI and the client all use it. JSON is decoded by
+/// <see cref="TextFile"/>. Every method throws <see cref="WrongFileException"/> for unexpected content.
 /// </summary>
 internal static class LedgerFiles
 {
@@ -54,9 +54,9 @@ internal static class LedgerFiles
     private static T ReadBcs<T>(ReadOnlyMemory<byte> file, string name) where T : IBcs<T>
     {
         // Detect text by the absence of zero bytes, which the numbers in the binary ledger format always contain.
-        ReadOnlyMemory<byte> text = TextFile.ToUtf8(file);
-        bool isText = !text.IsEmpty && !text.Span.Contains((byte)0);
-        bool isJson = isText && text.Span.TrimStart(" \t\r\n"u8) is [(byte)'{', ..];
+        string text = TextFile.Decode(file.Span);
+        bool isText = text.Length > 0 && !text.Contains('\0', StringComparison.Ordinal);
+        bool isJson = isText && text.AsSpan().TrimStart() is ['{', ..];
         try
         {
             return BcsFormat.FromBytes<T>(isJson ? ReadField(text, name) : file.Span);
@@ -69,7 +69,7 @@ internal static class LedgerFiles
         }
     }
 
-    private static byte[] ReadField(ReadOnlyMemory<byte> json, string name)
+    private static byte[] ReadField(string json, string name)
     {
         using JsonDocument document = JsonDocument.Parse(json);
         return document.RootElement.TryGetProperty(name, out JsonElement text)
@@ -82,7 +82,7 @@ internal static class LedgerFiles
     {
         try
         {
-            return JsonSerializer.Deserialize(TextFile.ToUtf8(file).Span, S3Json.Default.S3ReceiptBody);
+            return JsonSerializer.Deserialize(TextFile.Decode(file.Span), S3Json.Default.S3ReceiptBody);
         }
         catch (JsonException)
         {
@@ -102,7 +102,7 @@ internal static class LedgerFiles
     {
         try
         {
-            using JsonDocument json = JsonDocument.Parse(TextFile.ToUtf8(file));
+            using JsonDocument json = JsonDocument.Parse(TextFile.Decode(file.Span));
             return json.RootElement.GetProperty("error").GetProperty("message").GetString();
         }
         catch (Exception ex) when (ex is JsonException or InvalidOperationException or KeyNotFoundException)

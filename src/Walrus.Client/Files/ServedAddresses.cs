@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using Walrus.Client.Text;
 
 namespace Walrus.Client.Files;
 
@@ -35,7 +34,7 @@ internal sealed record ServedAddresses(Uri Gateway, Uri S3, string? Certificate)
 
     private static bool IsIn(string file, X509Certificate certificate)
     {
-        string pem = string.Concat(TextFile.Read(file).Where(static letter => !char.IsWhiteSpace(letter)));
+        string pem = string.Concat(File.ReadAllText(file).Where(static letter => !char.IsWhiteSpace(letter)));
         return pem.Contains($"-{Convert.ToBase64String(certificate.GetRawCertData())}-", StringComparison.Ordinal);
     }
 }

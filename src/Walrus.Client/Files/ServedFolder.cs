@@ -1,5 +1,3 @@
-using Walrus.Client.Text;
-
 namespace Walrus.Client.Files;
 
 /// <summary>The data folder of <c>walrus serve</c>. The server writes files here that tell other commands how to reach it.</summary>
@@ -82,7 +80,7 @@ internal sealed record ServedFolder(string Root)
     {
         if (!File.Exists(AddressFile))
             return null;
-        return ServedAddresses.TryParse(TextFile.Read(AddressFile))
+        return ServedAddresses.TryParse(File.ReadAllText(AddressFile))
             ?? throw new InvalidDataException($"{AddressFile} is damaged. The server writes it again when it starts.");
     }
 

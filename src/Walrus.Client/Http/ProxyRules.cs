@@ -4,16 +4,10 @@ using System.Net.Sockets;
 namespace Walrus.Client.Http;
 
 /// <summary>
-/// Selects the proxy from <c>http_proxy</c>, <c>HTTPS_PROXY</c> or <c>ALL_PROXY</c>. The proxy is bypassed for loopback addresses, which it
-/// could not reach, and for the hosts in <c>NO_PROXY</c>, which is interpreted as in <c>curl</c>.
+/// Follows a proxy such as <see cref="HttpClient.DefaultProxy"/>, but bypasses it for this machine, which it could not reach.
 /// </summary>
-internal sealed class ProxyRules(IWebProxy configured, string? exceptions) : IWebProxy
+internal sealed class ProxyRules(IWebProxy configured) : IWebProxy
 {
-    private readonly string[] _exceptions = (exceptions ?? "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
-
-    public static ProxyRules OfProcess() =>
-        new(HttpClient.DefaultProxy, Environment.GetEnvironmentVariable("no_proxy") ?? Environment.GetEnvironmentVariable("NO_PROXY"));
-
     /// <inheritdoc/>
     public ICredentials? Credentials
     {
@@ -26,11 +20,7 @@ internal sealed class ProxyRules(IWebProxy configured, string? exceptions) : IWe
 
     /// <inheritdoc/>
     public bool IsBypassed(Uri host) =>
-        host.IsLoopback || _exceptions.Append("localhost").Any(name => Covers(name, host.IdnHost)) || configured.IsBypassed(host);
-
-    private static bool Covers(string name, string host) => IPNetwork.TryParse(name, out IPNetwork network)
-        ? IPAddress.TryParse(host, out IPAddress? address) && network.Contains(address)
-        : name == "*" || $".{host}".EndsWith($".{name.TrimStart('.')}", StringComparison.OrdinalIgnoreCase);
+        host.IsLoopback || host.IdnHost.EndsWith(".localhost", StringComparison.OrdinalIgnoreCase) || configured.IsBypassed(host);
 }
 
 /// <summary>Thrown when a request through a proxy fails. The server behind the proxy may still be healthy.</summary>

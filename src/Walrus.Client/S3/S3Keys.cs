@@ -79,17 +79,16 @@ internal sealed record S3KeyOrder(
     internal bool IsExtended =>
         this is not { Name: null, AccessKey: null, SecretKey: null, Buckets: null or [_], Policy: null, Expires: null };
 
-    /// <summary>
-    /// Reads a file that contains a policy or a secret. Accepts any text encoding that an editor or a shell may have used.
-    /// </summary>
-    /// <exception cref="IOException">The file cannot be read, or is too large.</exception>
+    /// <summary>Reads a file that contains a policy or a secret.</summary>
+    /// <exception cref="IOException">The file cannot be read, is too large, or has an unknown encoding.</exception>
     public static string ReadText(Stream file)
     {
         byte[] bytes = new byte[MaxFileBytes];
         int length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-        return length < MaxFileBytes
-            ? TextFile.DecodeAny(bytes.AsSpan(0, length))
-            : throw new IOException("The file is too large for a policy or a secret.");
+        if (length == MaxFileBytes)
+            throw new IOException("The file is too large for a policy or a secret.");
+        return TextFile.TryDecode(bytes.AsSpan(0, length))
+            ?? throw new IOException("The file is neither UTF-8 nor UTF-16 with a byte order mark. Save it as UTF-8.");
     }
 
     /// <summary>Omits the secret, so that it never appears in logs.</summary>

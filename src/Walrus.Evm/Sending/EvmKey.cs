@@ -3,7 +3,6 @@ using System.Numerics;
 using System.Security.Cryptography;
 using Nethereum.Model;
 using Nethereum.Signer;
-using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
@@ -34,7 +33,7 @@ internal sealed class EvmKey
             throw new InvalidDataException("Expected the path of a file with the key, not the key itself.");
         try
         {
-            return Find(TextFile.Read(file))
+            return Find(File.ReadAllText(file))
                 ?? throw new InvalidDataException($"'{file}' holds no private key: {Digits} hexadecimal digits, with or without 0x.");
         }
         catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)

@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using Microsoft.Extensions.Logging;
-using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
 using Walrus.Gateway.Websites;
@@ -96,7 +95,7 @@ internal sealed partial class Blocklist
     {
         List<Bytes32> ids = [];
         string? fault = null;
-        foreach ((int index, string line) in TextFile.Read(path).ReplaceLineEndings("\n").Split('\n').Index())
+        foreach ((int index, string line) in File.ReadAllText(path).ReplaceLineEndings("\n").Split('\n').Index())
         {
             string entry = WithoutMarks(line);
             if ((SiteHosts.ParseId(entry) ?? FindIdInUrl(entry, hosts)) is { } id)

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net.Http.Headers;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Http;
 using Walrus.Client.Reading;
@@ -10,10 +12,8 @@ namespace Walrus.Gateway.Aggregating;
 /// Parses the <c>Range</c> header as defined by RFC 9110: <c>a-b</c>, <c>a-</c> and the suffix form <c>-n</c>. If the header is invalid or
 /// has multiple ranges, the whole content is sent. Only ranges that start after the last byte are rejected.
 /// </summary>
-internal static class RangeHeader
+internal static partial class RangeHeader
 {
-    private const string Unit = "bytes=";
-
     /// <summary>Reads the header of a request for a blob of <paramref name="size"/> bytes.</summary>
     /// <param name="tag">The ETag that <c>If-Range</c> must match, if that header is present.</param>
     /// <param name="size">The size of the blob in bytes.</param>
@@ -31,23 +31,12 @@ internal static class RangeHeader
     {
         part = null;
         // Some clients send a range with every request, so ignore the range for an empty blob.
-        if (size == 0 || !header.StartsWith(Unit, StringComparison.OrdinalIgnoreCase))
+        if (size == 0 || !RangeHeaderValue.TryParse(HugeNumber().Replace(header, $"{long.MaxValue}"), out RangeHeaderValue? parsed)
+            || !parsed.Unit.Equals("bytes", StringComparison.OrdinalIgnoreCase))
             return true;
-        List<ByteRange> parts = [];
-        foreach (string range in header[Unit.Length..].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
-        {
-            string[] ends = range.Split('-');
-            if (ends.Length != 2 || !TryParseEnd(ends[0], out long? first) || !TryParseEnd(ends[1], out long? last)
-                || (first ?? last) is null || last < first)
-                return true;
-            long start = first ?? Math.Max(size - last!.Value, 0);
-            long end = first is null || last is null || last >= size ? size : last.Value + 1;
-            parts.Add(new ByteRange(start, end - start));
-        }
-
-        ByteRange[] there = [.. parts.Where(static range => range.Length > 0)];
+        ByteRange[] there = [.. parsed.Ranges.Select(range => Fit(range, size)).Where(static range => range.Length > 0)];
         part = there is [ByteRange only] ? only : null;
-        return there.Length > 0 || parts.Count == 0;
+        return there.Length > 0;
     }
 
     /// <summary>Formats the <c>Content-Range</c> value for a range of a blob of <paramref name="size"/> bytes.</summary>
@@ -72,15 +61,14 @@ internal static class RangeHeader
             $"'{http.Request.Headers.Range}' starts beyond the end of the {size} bytes");
     }
 
-    /// <summary>Parses one end of a range. A number that overflows is treated as the maximum value.</summary>
-    private static bool TryParseEnd(string text, out long? end)
+    private static ByteRange Fit(RangeItemHeaderValue range, long size)
     {
-        end = null;
-        if (text.Length == 0)
-            return true;
-        if (text.AsSpan().ContainsAnyExceptInRange('0', '9'))
-            return false;
-        end = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long value) ? value : long.MaxValue;
-        return true;
+        long start = range.From ?? Math.Max(size - range.To!.Value, 0);
+        long last = range.From is null ? size - 1 : Math.Min(range.To ?? size, size - 1);
+        return new ByteRange(start, last - start + 1);
     }
+
+    /// <summary>Some clients write 2⁶⁴ − 1 for the end of the content, which the parser would reject.</summary>
+    [GeneratedRegex("[1-9][0-9]{18,}")]
+    private static partial Regex HugeNumber();
 }

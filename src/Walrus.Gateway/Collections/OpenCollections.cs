@@ -1,7 +1,6 @@
 using Walrus.Client.Collections;
 using Walrus.Client.Http;
 using Walrus.Client.Reading;
-using Walrus.Client.Text;
 using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Metadata;
@@ -87,7 +86,7 @@ internal sealed class OpenCollections(Aggregator aggregator, BlobPieces pieces)
     {
         if (await collection.FindAsync(path, cancellationToken) is not { Chunks: [{ Length: <= SiteFiles.MaxBytes }] } file)
             return "";
-        return TextFile.DecodeAny((await ReadAsync(file.Chunks[0], cancellationToken)).Span);
+        return PublishedText.Decode((await ReadAsync(file.Chunks[0], cancellationToken)).Span);
     }
 
     private async Task<ReadOnlyMemory<byte>[]> FetchAsync(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken)

@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using Microsoft.AspNetCore.StaticFiles;
 using Walrus.Client.Collections;
-using Walrus.Client.Http;
 using Walrus.Client.Quilts;
 using Walrus.Client.Reading;
 using Walrus.Gateway.Payments;
@@ -45,8 +44,6 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
         },
     };
 
-    private static ReadOnlySpan<byte> JsonSpace => " \t\r\n"u8;
-
     public static string ByName(ManifestFile file) =>
         file.ContentType == Unknown && IsGuessed(file) && Table.TryGetContentType(file.Path, out string? type) ? type : file.ContentType;
 
@@ -55,38 +52,16 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
     /// </summary>
     public async ValueTask<string> FindAsync(ManifestFile file, CancellationToken cancellationToken)
     {
-        if (!IsGuessed(file) || file.Chunks is not [{ Length: <= FileSender.MaxCachedBytes } chunk] || payments.HasPrice)
+        if (!IsGuessed(file) || !file.ContentType.EndsWith(Utf8Suffix, StringComparison.Ordinal)
+            || file.Chunks is not [{ Length: <= FileSender.MaxCachedBytes } chunk] || payments.HasPrice)
             return ByName(file);
 
-        int length = Math.Min(chunk.Length, SampleBytes);
-        if (file.ContentType.EndsWith(Utf8Suffix, StringComparison.Ordinal))
-        {
-            ReadOnlyMemory<byte> start = await ReadAsync(chunk.Offset);
-            return HasOtherCharset(file.ContentType, start.Span) ? file.ContentType[..^Utf8Suffix.Length] : file.ContentType;
-        }
-
-        if (Path.HasExtension(file.Path) || FindJsonEnd((await ReadAsync(chunk.Offset)).Span) is not { } bracket)
-            return ByName(file);
-        ReadOnlyMemory<byte> end = await ReadAsync(chunk.End - length);
-        return end.Span.TrimEnd(JsonSpace).EndsWith(bracket) ? WalrusJson.MediaType : Unknown;
-
-        ValueTask<ReadOnlyMemory<byte>> ReadAsync(long offset) =>
-            pieces.ReadAsync(chunk.Blob, new ByteRange(offset, length), cancellationToken);
+        ByteRange sample = new(chunk.Offset, Math.Min(chunk.Length, SampleBytes));
+        ReadOnlyMemory<byte> start = await pieces.ReadAsync(chunk.Blob, sample, cancellationToken);
+        return HasOtherCharset(file.ContentType, start.Span) ? file.ContentType[..^Utf8Suffix.Length] : file.ContentType;
     }
 
     private static bool IsGuessed(ManifestFile file) => file.ContentType == (FileTypes.Find(file.Path) ?? Unknown);
-
-    /// <summary>
-    /// Returns the expected closing bracket of JSON that starts with a byte order mark. Clients already detect JSON without one.
-    /// </summary>
-    private static byte? FindJsonEnd(ReadOnlySpan<byte> start) => start is not [0xEF, 0xBB, 0xBF, .. var text]
-        ? null
-        : text.TrimStart(JsonSpace) switch
-        {
-            [(byte)'{', ..] => (byte)'}',
-            [(byte)'[', ..] => (byte)']',
-            _ => null,
-        };
 
     /// <summary>
     /// Returns whether the file uses a character set other than UTF-8. The response must then omit the character set, because the header

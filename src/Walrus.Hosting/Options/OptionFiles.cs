@@ -1,5 +1,4 @@
 using Walrus.Client.Files;
-using Walrus.Client.Text;
 using Walrus.Core.Files;
 using Walrus.Gateway.Administration;
 using Walrus.Ledger.Networks;
@@ -58,7 +57,7 @@ internal static class OptionFiles
     {
         try
         {
-            return AdminToken.TryCreate(TextFile.Read(file).Trim(), out AdminToken? token)
+            return AdminToken.TryCreate(File.ReadAllText(file).Trim(), out AdminToken? token)
                 ? token
                 : throw new OptionException(
                     $"--admin-token-file {file}: expected one token of at least {AdminToken.MinLength} letters, digits or symbols. "

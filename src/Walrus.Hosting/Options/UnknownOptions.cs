@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Walrus.Client.Text;
 
 namespace Walrus.Hosting.Options;
 
@@ -24,27 +25,9 @@ internal static class UnknownOptions
             .FirstOrDefault(key => !known.Concat(OfAppHost).Contains(key, StringComparer.OrdinalIgnoreCase));
         if (unknown is null)
             return;
-        string nearest = known.MinBy(key => Distance(key.ToUpperInvariant(), unknown.ToUpperInvariant()))!;
+        string nearest = known.MinBy(key => Spelling.Distance(key.ToUpperInvariant(), unknown.ToUpperInvariant()))!;
         throw new OptionException(
             $"{Section}:{unknown}: there is no such option. "
                 + $"The closest match is {Section}:{nearest}, or {Section}__{nearest} in the environment. See --help.");
-    }
-
-    /// <summary>Computes the edit distance between two strings.</summary>
-    private static int Distance(string one, string other)
-    {
-        int[] row = [.. Enumerable.Range(0, other.Length + 1)];
-        for (int i = 0; i < one.Length; i++)
-        {
-            int diagonal = row[0]++;
-            for (int j = 0; j < other.Length; j++)
-            {
-                int replaced = diagonal + (one[i] == other[j] ? 0 : 1);
-                diagonal = row[j + 1];
-                row[j + 1] = Math.Min(replaced, Math.Min(row[j], row[j + 1]) + 1);
-            }
-        }
-
-        return row[^1];
     }
 }

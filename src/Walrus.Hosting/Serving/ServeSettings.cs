@@ -71,7 +71,7 @@ internal sealed record ServeSettings(string[] Disks, SortedDictionary<string, st
     {
         try
         {
-            ServeSettings? settings = JsonSerializer.Deserialize<ServeSettings>(TextFile.ToUtf8(json).Span, Format);
+            ServeSettings? settings = TextFile.TryDecode(json) is { } text ? JsonSerializer.Deserialize<ServeSettings>(text, Format) : null;
             return settings is { Disks.Length: > 0 } && !settings.Disks.Any(string.IsNullOrEmpty) ? settings : null;
         }
         catch (JsonException)

@@ -47,18 +47,16 @@ internal sealed class ReleaseGate(
         while (await FindUnknownAsync(cancellationToken) is { } unknown)
         {
             if (time.GetElapsedTime(began) >= ReportDelay)
-            {
-                health.Report(
-                    Problems.ClusterNotJoined,
-                    $"This process is waiting to join its cluster, because {JoinGate.Describe(unknown)} has not said which release it runs. "
-                    + "Check the network and the clocks, or stop that process.");
-            }
-
+                health.Report(Problems.ClusterNotJoined, ExplainWait(unknown));
             await Task.Delay(Pause, time, cancellationToken);
         }
 
         health.Report(Problems.ClusterNotJoined, null);
     }
+
+    private static string ExplainWait(MembershipEntry member) =>
+        $"This process is waiting to join its cluster, because {JoinGate.Describe(member)} has not said which release it runs. "
+        + "Check the network and the clocks, or stop that process.";
 
     private static ClusterException Refuse(MembershipEntry member, Release release) => new(
         $"The process at {JoinGate.Describe(member)} runs release {release}, and release {Release.Current} cannot share a cluster with it.",

@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Walrus.Client.Text;
 using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Tls;
@@ -86,7 +85,7 @@ internal sealed class PemCertificate
     {
         try
         {
-            return TextFile.Read(path);
+            return File.ReadAllText(path);
         }
         catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
         {

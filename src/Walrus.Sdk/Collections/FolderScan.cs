@@ -43,10 +43,9 @@ internal sealed class FolderScan
             throw new FolderException($"There is no folder '{folder}'.", "Check the path. `walrus store` stores single files.");
 
         string root = Resolve(Path.GetFullPath(folder));
-        IgnoreFile own = new(root);
-        FolderScan scan = new(root, new IgnoreRules([.. Defaults, .. own.Lines, .. ignored]), followsLinks);
+        string[] own = IgnoreFile.Read(root)?.Split('\r', '\n') ?? [];
+        FolderScan scan = new(root, new IgnoreRules([.. Defaults, .. own, .. ignored]), followsLinks);
         scan.Add(root, prefix: "", open: []);
-        own.RequireUnambiguous(scan.Files.Select(static file => file.Path));
         return scan;
     }
 

@@ -4,7 +4,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using Walrus.Client.Collections;
-using Walrus.Client.Text;
 
 namespace Walrus.Sdk;
 
@@ -76,7 +75,7 @@ internal static partial class PublishChecks
 
         using Stream content = file.Open();
         if (content.Length <= SiteFiles.MaxBytes)
-            return TextFile.DecodeAny(ReadStart(content, SiteFiles.MaxBytes));
+            return PublishedText.Decode(ReadStart(content, SiteFiles.MaxBytes));
         warnings.Add($"{file.Path} is skipped: it is larger than {SiteFiles.MaxBytes >> 10} KiB.");
         return null;
     }

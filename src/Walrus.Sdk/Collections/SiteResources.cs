@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Walrus.Client.Collections;
-using Walrus.Client.Text;
 
 namespace Walrus.Sdk;
 
@@ -18,10 +17,10 @@ internal sealed partial class SiteResources
     /// <exception cref="FolderException">The file is invalid, so it is unknown which files it keeps private.</exception>
     public SiteResources(string folder)
     {
-        string path = Path.Combine(folder, Name);
+        string? text = IgnoreFile.Read(folder, Name);
         try
         {
-            _ignored = File.Exists(path) ? [.. ReadPatterns(Parse(TextFile.DecodeAny(File.ReadAllBytes(path)))).Select(Compile)] : [];
+            _ignored = text is null ? [] : [.. ReadPatterns(Parse(text)).Select(Compile)];
         }
         catch (Exception exception)
             when (exception is JsonException or ArgumentException or InvalidOperationException or NotSupportedException)

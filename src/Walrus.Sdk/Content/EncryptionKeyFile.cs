@@ -17,7 +17,8 @@ internal static partial class EncryptionKeyFile
         if (content.Length > MaxBytes)
             return null;
 
-        string text = TextFile.Decode(content).Trim();
+        // A key's text is ASCII, so without its zero bytes, it is the same in every form of Unicode.
+        string text = TextFile.Decode(content).Replace("\0", "", StringComparison.Ordinal).Trim();
         string joined = string.Concat(text.Where(static letter => !char.IsWhiteSpace(letter)));
         if (Hex().IsMatch(joined))
             return Convert.FromHexString(joined[^(2 * KeyBytes)..]);

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Walrus.Client.Text;
+using Walrus.Client.Collections;
 using Walrus.Core.Encoding;
 
 namespace Walrus.Sdk;
@@ -37,7 +37,7 @@ internal static partial class SecretContent
         byte[] start = ReadSample(content, 0);
         if (path.EndsWith(".key", StringComparison.OrdinalIgnoreCase) && EncryptionKeyFile.Parse(start) is not null)
             return true;
-        string text = TextFile.Decode(start).Trim();
+        string text = PublishedText.Decode(start).Trim();
         if (HasVariables(path, text))
             return true;
         if (start.AsSpan().StartsWith("PK"u8))

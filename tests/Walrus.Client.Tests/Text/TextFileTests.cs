@@ -8,16 +8,22 @@ public sealed class TextFileTests
     private const string Text = "{\"name\": \"Grüße, привет\"}\r\n";
 
     [Fact]
-    public void Every_encoding_decodes_to_the_same_text()
+    public void UTF_8_and_every_encoding_with_a_mark_decode_to_the_same_text()
     {
         foreach (byte[] file in SavedText.InEveryEncoding(Text).Append([.. Encoding.UTF32.Preamble, .. Encoding.UTF32.GetBytes(Text)]))
         {
             Assert.Equal(Text, TextFile.Decode(file));
-            Assert.Equal(Encoding.UTF8.GetBytes(Text), TextFile.ToUtf8(file).ToArray());
-            Assert.Equal(Text, TextFile.TryDecodeStart(file, isWhole: true));
+            Assert.Equal(Text, TextFile.TryDecode(file));
             Assert.Equal(Text[..^1], TextFile.TryDecodeStart(file.AsSpan(..^1), isWhole: false));
         }
     }
+
+    [Fact]
+    public void No_encoding_is_guessed() =>
+        Assert.All(SavedText.WithoutMark("Grüße"), static file => Assert.Null(TextFile.TryDecode(file)));
+
+    [Fact]
+    public void A_replacement_character_in_valid_UTF_8_is_text() => Assert.Equal("a\ufffd", TextFile.TryDecode("a\ufffd"u8));
 
     [Theory]
     [InlineData("01000200")]

@@ -1,20 +1,12 @@
-// Text as editors and shells save it. The .NET client detects the same encodings.
-
-/** Decodes UTF-8, UTF-16, or UTF-32 with a byte order mark. Invalid bytes become U+FFFD. */
-export function decodeText(bytes: Uint8Array): string {
+/**
+ * Reads the files of a site as the gateway does, and is the only reader that guesses an encoding. The search for secrets uses it too,
+ * because anyone who downloads a file can guess. Windows-1252 comes last.
+ */
+export function decodePublished(bytes: Uint8Array): string {
   const encoding = detect(bytes);
-  return encoding.startsWith('utf-32') ? decodeUtf32(bytes, encoding === 'utf-32le') : new TextDecoder(encoding).decode(bytes);
-}
-
-/** The same, but a file that is not Unicode is read as Windows-1252. */
-export function decodeAny(bytes: Uint8Array): string {
-  if (isUnicode(bytes)) return decodeText(bytes);
-  const unmarked = startsWith(bytes, 0xef, 0xbb, 0xbf) ? bytes.subarray(3) : bytes;
-  return new TextDecoder('windows-1252').decode(unmarked);
-}
-
-export function isUnicode(bytes: Uint8Array): boolean {
-  return detect(bytes) !== 'utf-8' || isUtf8(bytes, true);
+  if (encoding.startsWith('utf-32')) return decodeUtf32(bytes, encoding === 'utf-32le');
+  if (encoding !== 'utf-8' || isUtf8(bytes, true)) return new TextDecoder(encoding).decode(bytes);
+  return new TextDecoder('windows-1252').decode(startsWith(bytes, 0xef, 0xbb, 0xbf) ? bytes.subarray(3) : bytes);
 }
 
 /** Unless the bytes are a whole file, their last character may be incomplete. */

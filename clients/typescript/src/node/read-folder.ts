@@ -1,11 +1,10 @@
 import type { Stats } from 'node:fs';
-import { readdir, readFile, realpath, stat } from 'node:fs/promises';
+import { readdir, realpath, stat } from 'node:fs/promises';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { mapConcurrently } from '../arrays.ts';
 import { SITE_RESOURCES, siteIgnoreRules } from '../collections/checks/site-resources.ts';
 import type { CollectionFile } from '../collections/files.ts';
-import { decodeAny } from '../encoding/text.ts';
-import { IGNORE_FILE, readIgnoreFile, requireUnambiguous } from './ignore-file.ts';
+import { IGNORE_FILE, readIgnoreFile } from './ignore-file.ts';
 import { ignoreRules } from './ignore-rules.ts';
 import { fileSource } from './open-file.ts';
 import { refusingKeys } from './secrets.ts';
@@ -40,20 +39,16 @@ interface Entry {
 /** Lists the files below a folder for `publish`, and leaves out the same ones as `walrus publish`. Their content is read later. */
 export async function readFolder(folder: string, options: ReadFolderOptions = {}): Promise<CollectionFile[]> {
   const root = await realpath(folder);
-  const ownRules = await readIgnoreFile(root);
-  const rules = [ignoreRules([...IGNORED, ...ownRules.lines, ...(options.ignore ?? [])]), siteIgnoreRules(await readSiteResources(root))];
+  const ownRules = (await readIgnoreFile(root, IGNORE_FILE))?.split(/[\r\n]/) ?? [];
+  const siteResources = (await readIgnoreFile(root, SITE_RESOURCES)) ?? '{}';
+  const rules = [ignoreRules([...IGNORED, ...ownRules, ...(options.ignore ?? [])]), siteIgnoreRules(siteResources)];
   const scan: Scan = { ...options, root, isIgnored: (path, isFolder) => rules.some((ignores) => ignores(path, isFolder)) };
   const files: CollectionFile[] = [];
   for await (const { path, location, stats } of walk(scan, root, '', [])) {
     const source = fileSource(location, stats);
     files.push({ path, content: options.allowSecrets ? source : refusingKeys(source, path) });
   }
-  requireUnambiguous(ownRules, files);
   return files;
-}
-
-async function readSiteResources(root: string): Promise<string> {
-  return (await readdir(root)).includes(SITE_RESOURCES) ? decodeAny(await readFile(join(root, SITE_RESOURCES))) : '{}';
 }
 
 async function* walk(scan: Scan, folder: string, prefix: string, above: readonly string[]): AsyncGenerator<Entry, void> {

@@ -1,5 +1,5 @@
 import type { ContentSource } from '../blobs/content.ts';
-import { decodeText } from '../encoding/text.ts';
+import { decodePublished } from '../encoding/text.ts';
 import { KEY_SIZE } from '../encryption/format.ts';
 import { parseKeyFile } from '../encryption/key-file.ts';
 
@@ -19,7 +19,7 @@ export function refusingKeys(source: ContentSource, path: string): ContentSource
     if (offset > 0) return bytes;
     const start = bytes.subarray(0, SAMPLE_LENGTH);
     const isKey = start.length === source.size && isEncryptionKey(path, start);
-    if (!isKey && !(await isSecret(source, path, decodeText(start).trim()))) return bytes;
+    if (!isKey && !(await isSecret(source, path, decodePublished(start).trim()))) return bytes;
     throw new Error(`Anyone can read what is stored, and ${JSON.stringify(path)} holds a secret key. Ignore it, or set allowSecrets.`);
   };
   return { ...source, read };

@@ -283,9 +283,8 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
     }
 
     /// <summary>Decodes a policy. Windows editors add a byte order mark, and PowerShell writes UTF-16.</summary>
-    private static string DecodePolicy(byte[] document) => TextFile.ToUtf8(document) is var text && Utf8.IsValid(text.Span)
-        ? Encoding.UTF8.GetString(text.Span)
-        : throw PolicyDocument.Malformed("A policy must be UTF-8 or UTF-16.");
+    private static string DecodePolicy(byte[] document) =>
+        TextFile.TryDecode(document) ?? throw PolicyDocument.Malformed("A policy must be UTF-8, or UTF-16 with a byte order mark.");
 
     private static Func<Bucket, BucketSettings> ReadOwnership(S3Request request)
     {

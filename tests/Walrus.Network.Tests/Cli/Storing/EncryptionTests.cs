@@ -55,7 +55,8 @@ public sealed class EncryptionTests(LiveNetwork network) : IDisposable
         foreach (string text in files.Valid)
         {
             Assert.Equal([1, 2, 3], await ReadAsync([id, KeyOption, _folder.Write("key", Encoding.UTF8.GetBytes(text))]));
-            Assert.All(SavedText.InEveryEncoding(text), content => Assert.Equal(key, new EncryptionKey(content).Export()));
+            byte[][] saved = [.. SavedText.InEveryEncoding(text), .. SavedText.WithoutMark(text)];
+            Assert.All(saved, content => Assert.Equal(key, new EncryptionKey(content).Export()));
         }
 
         Assert.All(files.Invalid, static text => Assert.Throws<ArgumentException>(() => new EncryptionKey(Encoding.UTF8.GetBytes(text))));

@@ -74,7 +74,7 @@ public sealed partial class CollectionRouteTests
             Assert.Equal("1", (await GetAsync("/f", host))["X-Fine"]);
         }
 
-        static IEnumerable<byte[]> Encodings(string text) => SavedText.InEveryEncoding(text).Append(Encoding.Latin1.GetBytes(text));
+        static IEnumerable<byte[]> Encodings(string text) => SavedText.InEveryEncoding(text).Concat(SavedText.WithoutMark(text));
     }
 
     [Fact]
@@ -160,8 +160,7 @@ public sealed partial class CollectionRouteTests
             (Text("a.m3u8", "1"), "application/vnd.apple.mpegurl"), (Text("a.ts", "1"), "video/mp2t"),
             (Text("a.mpd", "1"), "application/dash+xml"), (Text("a.xsl", "1"), "text/xml"), (Text("a.ics", "1"), "text/calendar"),
             (Text("a.cjs", "1"), "text/javascript; charset=utf-8"), (Text("a.TIF", "1"), "image/tiff"),
-            (Text("v1.0/7", $"\ufeff {{\"a\":\"{new string('x', 2000)}\"}}\r\n"), "application/json"),
-            (Text("8", "\ufeff[section] text"), Unknown), (Text("9", ""), Unknown),
+            (Text("8", "\ufeff{}"), Unknown), (Text("9", ""), Unknown),
             (Text("own.ts", "1") with { ContentType = "text/plain" }, "text/plain"),
             (Text("own.html", "1") with { ContentType = Unknown }, Unknown),
             (Text("sjis.html", "<META http-equiv=content-type content=\"text/html; charset=Shift_JIS\">"), "text/html"),

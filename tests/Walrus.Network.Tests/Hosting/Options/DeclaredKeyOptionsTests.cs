@@ -36,6 +36,15 @@ public sealed class DeclaredKeyOptionsTests : IDisposable
         Assert.Equal(policy, Assert.Single(Read($"app:PolicyFile={file}")).Policy);
     }
 
+    [Fact]
+    public void A_policy_file_whose_encoding_could_only_be_guessed_is_refused()
+    {
+        string policy = Keys.Policy(Keys.Statement("Deny", "*", "arn:aws:s3:::photos/été/*"));
+        Assert.All(SavedText.WithoutMark(policy), saved => Assert.Contains(
+            "Save it as UTF-8.", Assert.Throws<OptionException>(() => Read($"app:PolicyFile={_folder.Write("policy", saved)}")).Message,
+            StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("app", "Buckets is empty", "app:Buckets=")]
     [InlineData("app", "list of buckets", "app:Buckets=,")]

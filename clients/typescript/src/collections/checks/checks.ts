@@ -3,7 +3,7 @@
 
 import { mapConcurrently } from '../../arrays.ts';
 import { findType } from '../../blobs/file-types.ts';
-import { decodeAny, isUtf8 } from '../../encoding/text.ts';
+import { decodePublished, isUtf8 } from '../../encoding/text.ts';
 import { WalrusError } from '../../errors.ts';
 import type { InputFile } from '../files.ts';
 import { MAX_CHUNK_SIZE } from '../manifest.ts';
@@ -53,7 +53,7 @@ function limited(warnings: string[]): string[] {
 async function checkRules(file: InputFile | undefined, check: (text: string) => Iterable<string>): Promise<Iterable<string>> {
   if (!file) return [];
   if (file.source.size > MAX_RULES_SIZE) return [`${file.path} is skipped: it is larger than ${MAX_RULES_SIZE >> 10} KiB.`];
-  return check(decodeAny(await readStart(file, MAX_RULES_SIZE)));
+  return check(decodePublished(await readStart(file, MAX_RULES_SIZE)));
 }
 
 /** A misplaced file is just as public. Without its NULs, ASCII is the same in any mix of encodings. */
