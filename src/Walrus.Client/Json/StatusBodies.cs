@@ -358,7 +358,7 @@ internal sealed record ProcessSpaceBody(
     OnDiskBody Used,
     [Description("The shards that its nodes hold.")] int Shards,
     [OmitNull, Description("Absent if the slivers are not on local disks.")] Amount? FreeBytes = null,
-    [OmitNull, Description("Absent if FreeBytes is, and before release 1.4.")] NodeSpaceBody[]? Nodes = null,
+    [OmitNull, Description("Absent if FreeBytes is.")] NodeSpaceBody[]? Nodes = null,
     [OmitNull, Description("Equal for processes that share their free space. Absent if it uses several file systems.")]
     string? FileSystem = null);
 
