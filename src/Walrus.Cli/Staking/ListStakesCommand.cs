@@ -4,6 +4,7 @@ using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Client.Json;
+using Walrus.Client.Ledger;
 using Walrus.Client.Text;
 
 namespace Walrus.Cli.Staking;

@@ -2,10 +2,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 using Orleans.Runtime.MembershipService.SiloMetadata;
 using Walrus.Client.Health;
-using Walrus.Grains.Health;
-using Walrus.Grains.Placement;
 using Walrus.Ledger.Releases;
-using Walrus.Storage.Clusters;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Placement;
+using Walrus.Storage.Postgres.Clusters;
 
 namespace Walrus.Hosting.Silos;
 

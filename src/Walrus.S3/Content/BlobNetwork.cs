@@ -20,7 +20,7 @@ namespace Walrus.S3.Content;
 /// Stores and reads the blobs of S3. Store blobs only through a <see cref="BlobWriter"/>, which first checks that they fit.
 /// </summary>
 internal sealed class BlobNetwork(
-    S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, CatalogDatabase catalog, ColumnStores columns,
+    S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, ColumnStores columns,
     BlobServices blobs, WorkingDisks disks)
 {
     /// <summary>How long an unreferenced blob is kept for reads and uploads that are in progress.</summary>

@@ -15,7 +15,8 @@ namespace Walrus.S3.Content;
 /// Stores compact and balanced blobs when that is possible and safe, and reports in <c>/health</c> when it has not been for a while.
 /// </summary>
 internal sealed class ColumnStores(
-    S3Setup setup, BlobServices blobs, LayoutMonitor layout, LedgerReplica replica, HealthRegistry health, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, BlobServices blobs, LayoutMonitor layout, LedgerReplica replica, HealthRegistry health,
+    NetworkClock clock)
 {
     private static readonly BucketEncoding[] Encodings = [BucketEncoding.Balanced, BucketEncoding.Compact];
 

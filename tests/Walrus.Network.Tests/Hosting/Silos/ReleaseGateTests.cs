@@ -5,12 +5,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Orleans.Runtime.MembershipService.SiloMetadata;
-using Walrus.Grains.Health;
-using Walrus.Grains.Placement;
 using Walrus.Hosting.Silos;
-using Walrus.Storage.Clusters;
+using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Placement;
+using Walrus.Storage.Postgres.Clusters;
 
-namespace Walrus.Hosting.Tests;
+namespace Walrus.Network.Tests.Hosting.Silos;
 
 public sealed class ReleaseGateTests : IDisposable
 {

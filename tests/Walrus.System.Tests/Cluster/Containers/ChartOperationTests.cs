@@ -2,7 +2,7 @@ using System.Net;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Walrus.Client.Json;
-using Walrus.Cluster.Tests.Upgrades;
+using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 
 namespace Walrus.System.Tests.Cluster.Containers;

@@ -1,8 +1,9 @@
 using Npgsql;
 using Walrus.Client.S3;
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Clusters;
 
-namespace Walrus.Cluster.Tests.Upgrades;
+namespace Walrus.System.Tests.Cluster.Upgrades;
 
 /// <summary>Tries a rolling upgrade from release 1.5, and then follows each remedy of the refusal.</summary>
 [Suite(Suite.Upgrades)]
