@@ -11,7 +11,6 @@ using Walrus.Gateway.Blobs;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Gateway.Publishing;
 using Walrus.Ledger.Objects;
-using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Content;
@@ -20,8 +19,8 @@ namespace Walrus.S3.Content;
 /// Stores and reads the blobs of S3. Store blobs only through a <see cref="BlobWriter"/>, which first checks that they fit.
 /// </summary>
 internal sealed class BlobNetwork(
-    S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, ColumnStores columns,
-    BlobServices blobs, WorkingDisks disks)
+    S3Setup setup, BlobAccount account, SpareSpace spare, LockTerms terms, BlobSizes sizes, ColumnStores columns, BlobServices blobs,
+    WorkingDisks disks)
 {
     /// <summary>How long an unreferenced blob is kept for reads and uploads that are in progress.</summary>
     public static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(30);

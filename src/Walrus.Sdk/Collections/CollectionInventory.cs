@@ -2,7 +2,6 @@ using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Storing;
 using Walrus.Core.Identifiers;
-using Walrus.Ledger.Publishing;
 
 namespace Walrus.Sdk;
 

@@ -5,7 +5,6 @@ using Npgsql;
 using Walrus.Client.Ledger;
 using Walrus.Support.Servers;
 using Walrus.System.Tests.Cluster.Clusters;
-using Walrus.System.Tests.Cluster.Upgrades;
 
 namespace Walrus.System.Tests.Cluster;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using System.Text.Unicode;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 using Walrus.Client.Text;

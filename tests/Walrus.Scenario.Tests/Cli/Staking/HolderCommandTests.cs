@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;

@@ -4,7 +4,6 @@ using System.Text.Json;
 using Walrus.Client.S3;
 using Walrus.Support.Servers;
 using Walrus.System.Tests.Cluster.Clusters;
-using Walrus.System.Tests.Cluster.Upgrades;
 
 namespace Walrus.System.Tests.Cluster.Compact;
 

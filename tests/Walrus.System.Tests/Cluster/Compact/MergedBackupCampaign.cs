@@ -1,7 +1,6 @@
 using Walrus.Client.S3;
 using Walrus.Support.Servers;
 using Walrus.System.Tests.Cluster.Clusters;
-using Walrus.System.Tests.Cluster.Upgrades;
 
 namespace Walrus.System.Tests.Cluster.Compact;
 

@@ -4,7 +4,6 @@ using System.Net;
 using System.Net.Sockets;
 using Walrus.Support.Hosts;
 using Walrus.Support.Servers;
-using Walrus.System.Tests.Cluster.Upgrades;
 
 namespace Walrus.System.Tests.Cluster.Containers;
 

@@ -4,7 +4,6 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Support.Servers;
 using Walrus.System.Tests.Cluster.Hosts;
-using Walrus.System.Tests.Cluster.Upgrades;
 
 namespace Walrus.System.Tests.Cluster.Operators;
 

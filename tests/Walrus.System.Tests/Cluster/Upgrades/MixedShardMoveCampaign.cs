@@ -1,6 +1,5 @@
 using System.Globalization;
 using Walrus.Client.Ledger;
-using Walrus.Support.Servers;
 using Walrus.System.Tests.Cluster.Operators;
 
 namespace Walrus.System.Tests.Cluster.Upgrades;
