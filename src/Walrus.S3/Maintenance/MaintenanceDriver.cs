@@ -31,6 +31,7 @@ internal sealed partial class MaintenanceDriver(
     private readonly Dictionary<long, Task<bool>> _slow = [];
 
     // A round starts after this bucket, so that the same slow buckets cannot occupy all slots.
+    private bool _hasStarted;
     private long _lastSlow = long.MaxValue;
 
     public JobOptions Options { get; } =
@@ -59,6 +60,7 @@ internal sealed partial class MaintenanceDriver(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
+        _hasStarted = true;
         if (clock.IsCalendar)
             services.GetService<ClockDriver>()?.StopsAtMidnight = HasLifecycleWorkAsync;
         return Task.CompletedTask;
@@ -91,7 +93,8 @@ internal sealed partial class MaintenanceDriver(
     /// <summary>Takes a final snapshot. By now, S3's listener has closed, but the nodes of this process are still running.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        if (!setup.SavesAtStop || !engine.MayExist || replica.Position == 0)
+        // The host also stops services that it never started. A process that was refused must not open the catalog, and so migrate it.
+        if (!_hasStarted || !setup.SavesAtStop || !engine.MayExist || replica.Position == 0)
             return;
 
         using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
