@@ -70,8 +70,8 @@ internal static class BlobTable
         """;
 
     // Each of these constants repeats the condition of a partial index. Lock records contain the location of each file in a permanent
-    // quilt, so such a quilt is never rewritten.
-    public const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
+    // quilt, so such a quilt is never rewritten. "state + 0" keeps the planner from blob_encoded, which has nearly every blob.
+    public const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state + 0 = {Kept} AND locked_epoch IS NULL";
     public const string IsPurging = $"""
         purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone} OR purge_at = {AtOnce})
         AND state <> {Deleting} AND locked_epoch IS NULL

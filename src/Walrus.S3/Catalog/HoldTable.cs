@@ -195,9 +195,9 @@ internal static class HoldTable
     }
 
     // A quilt that contains deleted files can be held only if its bucket is fully encrypted, because no row records whether a deleted file
-    // was encrypted.
+    // was encrypted. "state + 0" keeps the planner from blob_encoded, which it would read in full for each page.
     private static string CanBeHeld(long version) => $"""
-        l.live > 0 AND l.state = 0 AND l.locked_epoch IS NULL
+        l.live > 0 AND l.state + 0 = 0 AND l.locked_epoch IS NULL
         AND (l.live = l.size OR (SELECT is_public FROM bucket WHERE id = l.bucket) = 0)
         AND (SELECT min(CASE WHEN e.sealed_key IS NOT NULL AND {MovableBlobs.MayMove(version)} THEN 1 ELSE 0 END)
             FROM extent e WHERE e.blob IS NOT NULL AND e.blob = l.id) = 1
