@@ -70,8 +70,8 @@ internal static class BlobTable
         """;
 
     // Each of these constants repeats the condition of a partial index. Lock records contain the location of each file in a permanent
-    // quilt, so such a quilt is never rewritten.
-    public const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state = {Kept} AND locked_epoch IS NULL";
+    // quilt, so such a quilt is never rewritten. "state + 0" keeps the planner from blob_encoded, which has nearly every blob.
+    public const string IsMostlyDead = $"{IsSparse} AND 2 * live < size AND live > 0 AND state + 0 = {Kept} AND locked_epoch IS NULL";
     public const string IsPurging = $"""
         purge_at IS NOT NULL AND live > 0 AND (live < size OR state = {Gone} OR purge_at = {AtOnce})
         AND state <> {Deleting} AND locked_epoch IS NULL
@@ -88,7 +88,7 @@ internal static class BlobTable
     /// <summary>Adds live bytes to a blob, and restarts its grace period. Returns its row's id.</summary>
     public static async Task<long> ClaimBlobAsync(this SqlSession db, long bucket, Placement placement, long bytes)
     {
-        // Before the schema is upgraded, every blob has these defaults, and their columns do not exist.
+        // A placement with these defaults leaves the encoding and the merge state of an existing row as they are.
         object?[] row = await db.ToRowAsync(bucket, placement, bytes);
         long id = placement is { Encoding: BucketEncoding.Full, IsMergeable: false, Merges: 0 }
             ? await db.NumberAsync($"{Insert} UPDATE SET {AddLiveBytes}", row)
