@@ -15,7 +15,6 @@ using Walrus.Grains.Epochs;
 using Walrus.Grains.Health;
 using Walrus.Grains.Ledger;
 using Walrus.Hosting.Parts;
-using Walrus.Ledger.Accounts;
 using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Challenges;
 using Walrus.Runtime.Checkpoints;

@@ -11,7 +11,6 @@ using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Runtime.Consensus.Peers;
-using Walrus.Runtime.Consensus.Voters;
 using Walrus.Runtime.Consensus.Wire;
 
 namespace Walrus.Testing;

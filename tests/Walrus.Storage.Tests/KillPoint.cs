@@ -1,5 +1,4 @@
 using System.Globalization;
-using Walrus.Storage.Devices;
 using Walrus.Support.Stores;
 
 namespace Walrus.Storage.Tests;

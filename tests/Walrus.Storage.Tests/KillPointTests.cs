@@ -1,6 +1,5 @@
 using System.Globalization;
 using Walrus.Core.Identifiers;
-using Walrus.Storage.Devices;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Slivers.Embedded;
 using Walrus.Storage.Snapshots;

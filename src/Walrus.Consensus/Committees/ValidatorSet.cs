@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Walrus.Consensus.Algorithm;
 using Walrus.Consensus.Messages;
 
 namespace Walrus.Consensus.Committees;

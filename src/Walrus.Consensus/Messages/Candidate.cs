@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Walrus.Consensus.Algorithm;
 using Walrus.Consensus.Committees;
 
 namespace Walrus.Consensus.Messages;

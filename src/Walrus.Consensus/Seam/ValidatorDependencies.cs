@@ -1,4 +1,3 @@
-using Walrus.Consensus.Algorithm;
 using Walrus.Consensus.Committees;
 using Walrus.Consensus.Messages;
 

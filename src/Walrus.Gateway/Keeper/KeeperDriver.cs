@@ -1,5 +1,4 @@
 using Walrus.Client.Health;
-using Walrus.Core.Identifiers;
 using Walrus.Evm;
 using Walrus.Evm.Chains;
 using Walrus.Gateway.Keeper.Indexing;

@@ -15,7 +15,6 @@ using Walrus.Gateway.Keeper.Indexing;
 using Walrus.Gateway.Keeper.Watching;
 using Walrus.Gateway.Keeper.Work;
 using Walrus.Ledger.Evm;
-using Walrus.Runtime.Http;
 
 namespace Walrus.Gateway.Keeper;
 

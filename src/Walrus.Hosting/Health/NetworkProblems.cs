@@ -15,7 +15,6 @@ using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Placement;
-using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Health;

@@ -15,7 +15,6 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Runtime.Consensus;
-using Walrus.Runtime.Consensus.Wire;
 using Walrus.Runtime.Operations.History;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication;

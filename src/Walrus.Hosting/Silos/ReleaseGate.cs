@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 using Orleans.Runtime.MembershipService.SiloMetadata;
@@ -69,7 +70,7 @@ internal sealed class ReleaseGate(
         MembershipEntry? unknown = null;
         foreach (MembershipEntry member in members.Members.Select(static row => row.Item1).Where(MayBeTooOld))
         {
-            IReadOnlyDictionary<string, string> stated = metadata.GetSiloMetadata(member.SiloAddress).Metadata;
+            ImmutableDictionary<string, string> stated = metadata.GetSiloMetadata(member.SiloAddress).Metadata;
             if (stated.Count == 0)
                 unknown ??= await IsRunningAsync(member, cancellationToken) ? member : null;
             else if (Release.Parse(stated.GetValueOrDefault(ClusterRelease.MetadataKey)) is var release && release < Oldest)

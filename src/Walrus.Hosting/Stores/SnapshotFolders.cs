@@ -5,7 +5,6 @@ using Walrus.Hosting.Files;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Snapshots;
 using Walrus.Runtime.Replication.History;
-using Walrus.Runtime.Replication.Joining;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;

@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using Walrus.Consensus;
 using Walrus.Consensus.Committees;
 using Walrus.Consensus.Messages;
 using Walrus.Consensus.Seam;

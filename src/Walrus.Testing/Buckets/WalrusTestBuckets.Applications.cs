@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Walrus.S3;
 using Walrus.S3.Model;
 
 namespace Walrus.Testing;

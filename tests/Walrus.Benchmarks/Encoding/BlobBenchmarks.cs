@@ -44,16 +44,16 @@ public class BlobBenchmarks
     }
 
     [Benchmark]
-    internal VerifiedBlobMetadata Id() => Encoder.ComputeMetadata(_source);
+    public object Id() => Encoder.ComputeMetadata(_source);
 
     [Benchmark]
-    internal VerifiedBlobMetadata Encode() => Encoder.Encode(_source, _nowhere);
+    public object Encode() => Encoder.Encode(_source, _nowhere);
 
     [Benchmark]
     public void Decode() => new BlobDecoder(_metadata!).Decode(_slivers, _target, ConsistencyCheck.Skip);
 
     [Benchmark]
-    internal SliverFault[] Verify_334_slivers() => SliverVerifier.Check(_slivers, _metadata!);
+    public object Verify_334_slivers() => SliverVerifier.Check(_slivers, _metadata!);
 
     private sealed class Nowhere : ISliverSink
     {

@@ -8,7 +8,6 @@ using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.Ordering;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Snapshots;
 using Walrus.Support.Stores;
 
 namespace Walrus.Benchmarks.Ledger;

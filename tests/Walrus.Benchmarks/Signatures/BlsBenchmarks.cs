@@ -16,7 +16,7 @@ public class BlsBenchmarks
     public void SignOnce() => _signature = _key.Sign(_signed);
 
     [Benchmark]
-    internal BlsSignature Sign()
+    public object Sign()
     {
         BitConverter.TryWriteBytes(_message, BitConverter.ToInt64(_message) + 1);
         return _key.Sign(_message);
@@ -26,5 +26,5 @@ public class BlsBenchmarks
     public bool Verify_a_remembered_message() => BlsVerifier.Verify(_key.PublicKey, _signed, _signature!);
 
     [Benchmark]
-    internal BlsSignature Read_a_signature() => BlsSignature.Parse(_signature!.Bytes.Span);
+    public object Read_a_signature() => BlsSignature.Parse(_signature!.Bytes.Span);
 }

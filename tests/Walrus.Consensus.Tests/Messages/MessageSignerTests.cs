@@ -2,7 +2,6 @@ using Walrus.Consensus.Committees;
 using Walrus.Consensus.Messages;
 using Walrus.Consensus.Seam;
 using Walrus.Consensus.Tests.Exploration;
-using Walrus.Consensus.Tests.Simulation;
 
 namespace Walrus.Consensus.Tests.Messages;
 

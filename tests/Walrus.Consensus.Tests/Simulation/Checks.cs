@@ -1,5 +1,4 @@
 using Walrus.Consensus.Algorithm;
-using Walrus.Consensus.Heights;
 using Walrus.Consensus.Messages;
 using Walrus.Consensus.Seam;
 

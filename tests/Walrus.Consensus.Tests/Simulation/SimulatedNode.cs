@@ -1,5 +1,4 @@
 using Walrus.Consensus.Committees;
-using Walrus.Consensus.Heights;
 using Walrus.Consensus.Messages;
 using Walrus.Consensus.Seam;
 

@@ -4,7 +4,6 @@ using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Evm.Sending;
 using Walrus.Network.Support.Server;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
 namespace Walrus.Scenario.Tests.Evm;

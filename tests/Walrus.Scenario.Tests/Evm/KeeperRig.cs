@@ -16,7 +16,6 @@ using Walrus.Network.Support.Server;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Scenario.Tests.Server;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
 namespace Walrus.Scenario.Tests.Evm;

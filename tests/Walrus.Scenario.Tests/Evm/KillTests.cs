@@ -5,7 +5,6 @@ using Walrus.Client.Json;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Scenario.Tests.Server.Crashes;
-using Walrus.Scenario.Tests.Server.OldData;
 
 namespace Walrus.Scenario.Tests.Evm;
 

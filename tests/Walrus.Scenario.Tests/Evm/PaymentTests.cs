@@ -6,7 +6,6 @@ using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;
 using Walrus.Scenario.Tests.Server;
-using Walrus.Scenario.Tests.Server.OldData;
 
 namespace Walrus.Scenario.Tests.Evm;
 

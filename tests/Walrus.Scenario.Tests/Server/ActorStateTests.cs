@@ -1,6 +1,5 @@
 using Microsoft.Data.Sqlite;
 using Walrus.Network.Support.Server;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server;
 

@@ -4,7 +4,6 @@ using Walrus.Network.Support.Server;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server;
 

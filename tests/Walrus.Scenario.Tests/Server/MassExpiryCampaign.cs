@@ -7,7 +7,6 @@ using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
 using Walrus.Support.Ledgers;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server;
 

@@ -3,8 +3,6 @@ using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Founding;
 using Walrus.Network.Support.Server;
-using Walrus.Scenario.Tests.Server.OldData;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server;
 

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Server;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server;
 

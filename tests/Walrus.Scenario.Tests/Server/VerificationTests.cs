@@ -9,8 +9,6 @@ using Walrus.Core.Parameters;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Proofs;
 using Walrus.Network.Support.Server;
-using Walrus.Scenario.Tests.Server.OldData;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server;
 

@@ -1,4 +1,3 @@
-using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Slivers;

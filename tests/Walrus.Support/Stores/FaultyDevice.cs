@@ -1,4 +1,3 @@
-using Walrus.Storage;
 using Walrus.Storage.Devices;
 
 namespace Walrus.Support.Stores;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Walrus.Storage;
 using Walrus.Storage.Snapshots;
 
 namespace Walrus.Support.Stores;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Browser;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Walrus.Client.Ledger;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Browser;
 

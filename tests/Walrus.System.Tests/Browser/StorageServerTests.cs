@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Walrus.Client.Ledger;
 using Walrus.Client.S3;
-using Walrus.Testing;
 using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.System.Tests.Browser;

@@ -3,7 +3,6 @@ using Walrus.Client.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Support.Servers;
 using Walrus.System.Tests.Cluster.Clusters;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster;
 

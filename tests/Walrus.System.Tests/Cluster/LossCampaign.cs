@@ -4,7 +4,6 @@ using System.Globalization;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.System.Tests.Cluster.Clusters;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster;
 

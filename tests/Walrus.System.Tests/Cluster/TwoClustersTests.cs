@@ -12,7 +12,6 @@ using Walrus.Ledger.Committees;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster;
 

@@ -1,5 +1,4 @@
 using System.Numerics;
-using Walrus.Core.Identifiers;
 using Walrus.Evm;
 using Walrus.Evm.Chains;
 using Walrus.Evm.Contracts;

@@ -3,7 +3,6 @@ using Walrus.Client.Http;
 using Walrus.Core.Encoding;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
-using Walrus.Runtime.Http;
 using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.Gateway.Keeper.Indexing;

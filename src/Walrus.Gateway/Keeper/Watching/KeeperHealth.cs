@@ -1,6 +1,5 @@
 using System.Numerics;
 using Walrus.Client.Health;
-using Walrus.Core.Identifiers;
 using Walrus.Evm;
 using Walrus.Evm.Chains;
 using Walrus.Gateway.Keeper.Indexing;

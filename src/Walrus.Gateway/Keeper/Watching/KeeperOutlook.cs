@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Numerics;
 using Walrus.Client.Text;
-using Walrus.Core.Identifiers;
 using Walrus.Evm;
 using Walrus.Gateway.Keeper.Work;
 using Walrus.Runtime.Accounts;

@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Security.Cryptography;
-using Walrus.Core.Identifiers;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
 using Walrus.Runtime.Operations.Time;

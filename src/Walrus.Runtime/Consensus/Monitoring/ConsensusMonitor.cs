@@ -4,7 +4,6 @@ using Walrus.Client.Health;
 using Walrus.Client.Json;
 using Walrus.Client.Text;
 using Walrus.Client.Watching;
-using Walrus.Consensus;
 using Walrus.Consensus.Committees;
 using Walrus.Consensus.Messages;
 using Walrus.Consensus.Seam;

@@ -1,4 +1,3 @@
-using Walrus.Consensus;
 using Walrus.Consensus.Committees;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Commands;

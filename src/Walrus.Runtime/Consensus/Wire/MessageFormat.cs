@@ -6,7 +6,6 @@ using Walrus.Consensus.Seam;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Signatures;
-using Walrus.Runtime.Consensus.Voters;
 using Request = Walrus.Consensus.Messages.Request;
 
 namespace Walrus.Runtime.Consensus.Wire;

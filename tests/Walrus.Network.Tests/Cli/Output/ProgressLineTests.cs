@@ -1,4 +1,3 @@
-using Walrus.Cli;
 using Walrus.Cli.Output;
 using Walrus.Network.Support.Cli.Support;
 using Walrus.Network.Tests.Cli.Support;

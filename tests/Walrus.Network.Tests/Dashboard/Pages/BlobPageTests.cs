@@ -11,7 +11,6 @@ using Walrus.Dashboard.Pages;
 using Walrus.Dashboard.Parts;
 using Walrus.Dashboard.Views;
 using Walrus.Dashboard.Watching;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Dashboard.Pages;
 

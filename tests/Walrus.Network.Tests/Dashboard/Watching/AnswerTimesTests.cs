@@ -1,5 +1,4 @@
 using Walrus.Dashboard.Watching;
-using Walrus.Network.Support.Dashboard.Views;
 
 namespace Walrus.Network.Tests.Dashboard.Watching;
 

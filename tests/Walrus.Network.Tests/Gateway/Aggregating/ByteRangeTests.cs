@@ -1,6 +1,5 @@
 using System.Net;
 using Walrus.Network.Support.Gateway;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Gateway.Aggregating;
 

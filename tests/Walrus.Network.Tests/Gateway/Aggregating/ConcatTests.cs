@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Walrus.Ledger.Commands;
 using Walrus.Network.Support.Gateway;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Gateway.Aggregating;
 

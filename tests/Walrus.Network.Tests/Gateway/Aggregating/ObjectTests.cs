@@ -2,7 +2,6 @@ using System.Net;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Network.Support.Gateway;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Gateway.Aggregating;
 

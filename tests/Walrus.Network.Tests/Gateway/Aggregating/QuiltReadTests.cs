@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using Walrus.Network.Support.Gateway;
 using Walrus.Network.Support.Gateway.Publishing;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Gateway.Aggregating;
 

@@ -4,7 +4,6 @@ using Walrus.Client.Http;
 using Walrus.Gateway;
 using Walrus.Network.Support.Gateway;
 using Walrus.Network.Support.Gateway.Publishing;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Gateway.Http;
 

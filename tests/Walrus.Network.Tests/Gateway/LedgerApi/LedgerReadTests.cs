@@ -8,7 +8,6 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.Network.Support.Gateway;
 using Walrus.Network.Support.Gateway.LedgerApi;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Gateway.LedgerApi;
 

@@ -11,7 +11,6 @@ using Walrus.Ledger.Transactions;
 using Walrus.Network.Support.Gateway;
 using Walrus.Network.Support.Gateway.LedgerApi;
 using Walrus.Runtime.Accounts;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Gateway.LedgerApi;
 

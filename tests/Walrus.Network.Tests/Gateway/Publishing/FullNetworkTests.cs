@@ -2,7 +2,6 @@ using System.Net;
 using Walrus.Client.Writing;
 using Walrus.Network.Support.Gateway;
 using Walrus.Network.Support.Gateway.Publishing;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Gateway.Publishing;
 

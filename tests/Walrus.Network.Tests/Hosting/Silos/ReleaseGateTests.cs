@@ -56,7 +56,7 @@ public sealed class ReleaseGateTests : IDisposable
         Task passing = PassAsync(new(Peer) { Heartbeat = () => _time.GetUtcNow().UtcDateTime });
         DateTimeOffset later = _time.GetUtcNow() + (2 * JoinGate.HeartbeatLimit);
 
-        await AdvanceUntilAsync("the wait is reported", () => _time.GetUtcNow() > later && _health.Check().Any());
+        await AdvanceUntilAsync("the wait is reported", () => _time.GetUtcNow() > later && _health.Check().Count > 0);
         Assert.Contains($"({Peer.Endpoint}) has not said which release", Assert.Single(_health.Check()).Reason, StringComparison.Ordinal);
         Assert.False(passing.IsCompleted);
 

@@ -2,7 +2,6 @@ using Walrus.Core.Messages;
 using Walrus.Ledger.Commands;
 using Walrus.Network.Support.Node.Support;
 using Walrus.Network.Tests.Node.Support;
-using Walrus.Testing;
 
 namespace Walrus.Network.Tests.Node.Http;
 

@@ -16,7 +16,6 @@ using Walrus.Network.Support.Cli.Support;
 using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Support;
 using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Dashboard.Pages;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Commands;
 using Walrus.Network.Support.Gateway.LedgerApi;
-using Walrus.Runtime.Operations.Time;
 using Walrus.Scenario.Tests.Gateway.Payments;
 using Walrus.Testing;
 

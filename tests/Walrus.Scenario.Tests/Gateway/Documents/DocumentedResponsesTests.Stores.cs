@@ -5,7 +5,6 @@ using Walrus.Gateway.Authentication;
 using Walrus.Network.Support.Gateway;
 using Walrus.Network.Support.Gateway.Authentication;
 using Walrus.Network.Support.Gateway.Publishing;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Gateway.Documents;
 

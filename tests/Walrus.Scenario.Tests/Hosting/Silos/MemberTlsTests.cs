@@ -7,7 +7,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Walrus.Core.Signatures;
 using Walrus.Hosting.Silos;
-using Walrus.Network.Support.Hosting.Orleans;
 
 namespace Walrus.Scenario.Tests.Hosting.Silos;
 

@@ -5,7 +5,6 @@ using Walrus.Core.Slivers;
 using Walrus.Ledger.Challenges;
 using Walrus.Network.Support.Node.Challenges;
 using Walrus.Node.Challenges;
-using Walrus.Runtime.Challenges;
 using Walrus.Scenario.Tests.Node.Support;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Embedded;

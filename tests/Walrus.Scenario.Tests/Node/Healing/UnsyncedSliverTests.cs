@@ -9,7 +9,6 @@ using Walrus.Node.Shards;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Nodes;
 using Walrus.Scenario.Tests.Node.Support;
-using Walrus.Storage.Devices;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Stores;
 using Walrus.Testing;

@@ -2,7 +2,6 @@ using System.Net;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Walrus.Ledger.Networks;
-using Walrus.S3;
 using Walrus.Support.Servers;
 using Walrus.Testing;
 

@@ -9,7 +9,6 @@ using Walrus.Ledger.Events;
 using Walrus.Network.Support.Grains.Networks;
 using Walrus.Runtime.Challenges;
 using Walrus.Runtime.Operations.Jobs;
-using Walrus.Runtime.Operations.Time;
 using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Runtime.Challenges;

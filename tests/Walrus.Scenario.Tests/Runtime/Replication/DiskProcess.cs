@@ -15,7 +15,6 @@ using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Events;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Snapshots;
 using Walrus.Support.Stores;
 
 namespace Walrus.Scenario.Tests.Runtime.Replication;

@@ -6,7 +6,6 @@ using Walrus.Ledger.Snapshots;
 using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.History;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Snapshots;
 using Walrus.Support.Stores;
 using Walrus.Testing;
 

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Walrus.Client.S3;
 using Walrus.Network.Support.S3;
-using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Protocol.Requests;
 using Walrus.Testing;

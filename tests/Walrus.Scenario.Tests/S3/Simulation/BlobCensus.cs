@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Objects;
-using Walrus.Network.Support.S3;
 using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Scenario.Tests.S3.Simulation;

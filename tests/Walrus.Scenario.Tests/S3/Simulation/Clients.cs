@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Walrus.Client.S3;
-using Walrus.Network.Support.S3;
 
 namespace Walrus.Scenario.Tests.S3.Simulation;
 

@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Xml.Linq;
 using Walrus.Client.S3;
-using Walrus.Network.Support.S3;
 
 namespace Walrus.Scenario.Tests.S3.Simulation;
 

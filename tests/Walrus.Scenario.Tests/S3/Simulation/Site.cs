@@ -3,7 +3,6 @@ using Npgsql;
 using Walrus.Client.S3;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Founding;
-using Walrus.Network.Support.S3;
 using Walrus.Runtime.Operations.Time;
 
 namespace Walrus.Scenario.Tests.S3.Simulation;

@@ -1,6 +1,5 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
-using Walrus.Network.Support.S3;
 
 namespace Walrus.Scenario.Tests.S3.Simulation;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.S3;
-using Walrus.Network.Support.S3;
 
 namespace Walrus.Scenario.Tests.S3.Simulation;
 

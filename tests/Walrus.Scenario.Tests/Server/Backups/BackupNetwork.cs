@@ -3,7 +3,6 @@ using Microsoft.Extensions.Configuration;
 using Walrus.Client.S3;
 using Walrus.Hosting.Backups;
 using Walrus.Network.Support.Server;
-using Walrus.Scenario.Tests.Server.OldData;
 
 namespace Walrus.Scenario.Tests.Server.Backups;
 

@@ -9,7 +9,6 @@ using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Backups;

@@ -1,6 +1,5 @@
 using System.Net;
 using Walrus.Client.S3;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
 namespace Walrus.Scenario.Tests.Server.Backups;

@@ -4,7 +4,6 @@ using Walrus.Network.Support.S3;
 using Walrus.Network.Support.Server;
 using Walrus.S3;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Servers;
 
 namespace Walrus.Scenario.Tests.Server.Backups;

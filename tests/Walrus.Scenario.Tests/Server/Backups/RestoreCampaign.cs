@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using Walrus.Client.S3;
-using Walrus.Scenario.Tests.Server.OldData;
 
 namespace Walrus.Scenario.Tests.Server.Backups;
 

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Walrus.Client.S3;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Scenario.Tests.Server.Recovery;
 
 namespace Walrus.Scenario.Tests.Server.Backups;

@@ -9,7 +9,6 @@ using Walrus.Runtime.Replication.Replica;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Backups;
 

@@ -20,7 +20,6 @@ using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Cloud;
 

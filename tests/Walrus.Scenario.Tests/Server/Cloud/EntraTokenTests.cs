@@ -11,7 +11,6 @@ using Walrus.Hosting.Parts;
 using Walrus.Network.Support.Server;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Cloud;
 

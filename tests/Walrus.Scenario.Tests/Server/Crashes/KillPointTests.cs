@@ -1,6 +1,5 @@
 using Walrus.Client.Http;
 using Walrus.Network.Support.Server;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Crashes;
 

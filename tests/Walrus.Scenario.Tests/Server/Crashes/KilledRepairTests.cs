@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Network.Support.Server;
 using Walrus.Runtime.Nodes;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Crashes;
 

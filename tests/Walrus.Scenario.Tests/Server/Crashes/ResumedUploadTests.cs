@@ -4,7 +4,6 @@ using System.Net.Http.Headers;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Server;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Crashes;
 

@@ -6,7 +6,6 @@ using Walrus.Network.Support.Server;
 using Walrus.Runtime.Nodes;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Disks;
 

@@ -7,7 +7,6 @@ using Walrus.Network.Support.Server;
 using Walrus.Runtime.Operations.Health;
 using Walrus.Storage.Devices;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Disks;
 

@@ -1,4 +1,3 @@
-using Walrus.Storage.Devices;
 using Walrus.Support.Stores;
 
 namespace Walrus.Scenario.Tests.Server.Disks;

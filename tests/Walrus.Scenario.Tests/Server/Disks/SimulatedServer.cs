@@ -2,7 +2,6 @@ using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Server;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Disks;
 

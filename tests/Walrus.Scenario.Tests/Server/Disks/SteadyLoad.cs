@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Disks;
 

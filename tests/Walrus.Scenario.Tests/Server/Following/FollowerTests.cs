@@ -2,7 +2,6 @@ using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blocks;
 using Walrus.Network.Support.Server;
-using Walrus.Testing;
 using static Walrus.Scenario.Tests.Server.Following.TwoOperators;
 
 namespace Walrus.Scenario.Tests.Server.Following;

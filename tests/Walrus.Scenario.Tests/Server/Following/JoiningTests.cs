@@ -10,9 +10,7 @@ using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.Joining;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
-using Walrus.Storage.Snapshots;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Following;
 

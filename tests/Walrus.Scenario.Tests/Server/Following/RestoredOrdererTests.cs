@@ -1,8 +1,6 @@
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Server;
-using Walrus.Scenario.Tests.Server.OldData;
-using Walrus.Testing;
 using static Walrus.Scenario.Tests.Server.Following.TwoOperators;
 
 namespace Walrus.Scenario.Tests.Server.Following;

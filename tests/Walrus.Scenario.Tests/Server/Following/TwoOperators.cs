@@ -2,7 +2,6 @@ using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Server;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Following;
 

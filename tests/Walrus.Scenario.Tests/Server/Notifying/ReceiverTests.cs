@@ -4,7 +4,6 @@ using Walrus.Client.Json;
 using Walrus.Network.Support.Server;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Support.Servers;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Notifying;
 

@@ -6,7 +6,6 @@ using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.OldData;
 

@@ -4,7 +4,6 @@ using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Server;
 using Walrus.Scenario.Tests.Server.Crashes;
 using Walrus.Support.Servers;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.OldData;
 

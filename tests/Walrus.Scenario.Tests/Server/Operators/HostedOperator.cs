@@ -10,7 +10,6 @@ using Walrus.Runtime.Consensus;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Operators;
 

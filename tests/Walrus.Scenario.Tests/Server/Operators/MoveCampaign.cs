@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Operators;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Operators;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Server;
-using Walrus.Scenario.Tests.Server.OldData;
 
 namespace Walrus.Scenario.Tests.Server.Publishing;
 

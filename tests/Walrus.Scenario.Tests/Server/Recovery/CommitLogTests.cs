@@ -6,7 +6,6 @@ using Walrus.Hosting.Recovery.Copies;
 using Walrus.S3;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Storage.Commits;
 using Walrus.Storage.Devices;
 using Walrus.Support.Servers;

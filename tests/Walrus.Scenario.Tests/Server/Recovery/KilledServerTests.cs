@@ -3,7 +3,6 @@ using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Stores;
 
 namespace Walrus.Scenario.Tests.Server.Recovery;

@@ -9,7 +9,6 @@ using Walrus.Ledger.Journals;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
 using Walrus.Runtime.Replication;
-using Walrus.Scenario.Tests.Server.Mistakes;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Support.Ledgers;

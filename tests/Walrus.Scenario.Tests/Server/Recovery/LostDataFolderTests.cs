@@ -8,7 +8,6 @@ using Walrus.Runtime.Operations.Jobs;
 using Walrus.S3.Catalog;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Storage.Devices;
 using Walrus.Storage.Snapshots;
 

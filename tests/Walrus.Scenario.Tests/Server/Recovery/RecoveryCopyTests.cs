@@ -2,7 +2,6 @@ using Walrus.Client.Json;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Node.Healing;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Storage.Devices;
 using Walrus.Support.Stores;
 
 namespace Walrus.Scenario.Tests.Server.Recovery;

@@ -3,7 +3,6 @@ using System.Net;
 using System.Text;
 using System.Xml.Linq;
 using Walrus.Client.S3;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Support.Stores;
 
 namespace Walrus.Scenario.Tests.Server.Recovery;

@@ -12,7 +12,6 @@ using Walrus.S3.Maintenance;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Scenario.Tests.Server.OldData;
 
 namespace Walrus.Scenario.Tests.Server.Recovery;
 

@@ -9,7 +9,6 @@ using Walrus.Ledger.Commands;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
 using Walrus.Network.Support.Server;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Sdk;
 

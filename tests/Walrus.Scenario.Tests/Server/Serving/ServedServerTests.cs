@@ -3,7 +3,6 @@ using System.Text.Json;
 using Walrus.Client.Json;
 using Walrus.Client.S3;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Scenario.Tests.Server.OldData;
 using Walrus.Scenario.Tests.Server.Recovery;
 
 namespace Walrus.Scenario.Tests.Server.Serving;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Starts;
 

@@ -1,6 +1,5 @@
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Server;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Starts;
 

@@ -8,7 +8,6 @@ using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Replication.Ordering;
 using Walrus.Scenario.Tests.Server.Disks;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Starts;
 

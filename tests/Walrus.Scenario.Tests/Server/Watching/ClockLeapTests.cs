@@ -1,5 +1,4 @@
 using System.Text;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Watching;
 

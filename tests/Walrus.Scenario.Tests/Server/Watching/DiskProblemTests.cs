@@ -5,7 +5,6 @@ using Walrus.Ledger.Founding;
 using Walrus.Network.Support.Server;
 using Walrus.Scenario.Tests.Server.Backups;
 using Walrus.Storage.Spooling;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Watching;
 

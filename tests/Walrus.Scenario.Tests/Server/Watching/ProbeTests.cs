@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Health;
 using Walrus.Runtime.Operations.Health;
 using Walrus.Scenario.Tests.Server.Backups;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Watching;
 

@@ -1,5 +1,3 @@
-using Walrus.Testing;
-
 namespace Walrus.Scenario.Tests.Server.Watching;
 
 /// <summary>A server that sends traces to a test collector. Telemetry is configured only through the variables that Aspire sets.</summary>

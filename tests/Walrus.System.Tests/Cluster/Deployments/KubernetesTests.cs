@@ -4,7 +4,6 @@ using k8s.Models;
 using Npgsql;
 using Walrus.Support.Servers;
 using Walrus.System.Tests.Cluster.Pages;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster.Deployments;
 

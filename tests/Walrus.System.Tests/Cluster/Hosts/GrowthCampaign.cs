@@ -6,7 +6,6 @@ using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
 using Walrus.Support.Hosts;
 using Walrus.System.Tests.Cluster.Pages;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster.Hosts;
 

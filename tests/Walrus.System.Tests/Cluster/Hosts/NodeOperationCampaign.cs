@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Support.Hosts;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster.Hosts;
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Security.Cryptography;
 using Walrus.Core.Identifiers;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster.Operators;
 

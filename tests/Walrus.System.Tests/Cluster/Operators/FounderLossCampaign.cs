@@ -6,7 +6,6 @@ using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Support.Hosts;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster.Operators;
 

@@ -6,7 +6,6 @@ using Walrus.Ledger.Founding;
 using Walrus.Support.Hosts;
 using Walrus.Support.Servers;
 using Walrus.System.Tests.Cluster.Hosts;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster.Operators;
 

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using Walrus.Client.Http;
 using Walrus.Core.Identifiers;
 using Walrus.System.Tests.Cluster.Clusters;
-using Walrus.Testing;
 
 namespace Walrus.System.Tests.Cluster.Upgrades;
 

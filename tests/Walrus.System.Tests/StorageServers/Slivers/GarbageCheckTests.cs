@@ -1,5 +1,4 @@
 using Walrus.Core.Identifiers;
-using Walrus.Storage;
 using Walrus.Storage.Azure.Slivers.Bundles;
 using Walrus.Storage.Slivers;
 using Walrus.Support.Servers;
