@@ -88,6 +88,7 @@ internal static class DashboardApp
             ActivatorUtilities.CreateInstance<StoredFiles>(process, viewer.GetRequiredService<LedgerBook>(), GetQuiltFiles(process)));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<SliverSurvey>(process));
         services.AddSingleton<S3SignIns>().AddSingleton<ZipDownloads>().AddScoped<S3Session>().AddScoped<ObjectSurvey>();
+        services.AddScoped<Uploads>().AddSingleton<CollectionLifespans>();
     }
 
     private static INodeProbe CreateProbe(IServiceProvider process)

@@ -14,6 +14,9 @@ internal sealed partial class LedgerMachine
     /// <summary>Returns a site's pointer, or null if the object is not a site.</summary>
     internal SitePointer? FindSite(ObjectId id) => SitePointer.Of((PeekObject(id) as BlobObject)?.Attributes?.Labels);
 
+    /// <summary>Returns the shared blob that wraps a blob object, or null if the object is not shared.</summary>
+    internal ObjectId? FindWrapper(ObjectId blobObject) => _state.FindShared(blobObject);
+
     /// <summary>Returns a blob's certified copies and their end epochs.</summary>
     internal Holding FindHolding(BlobId blob, Address? owner)
     {

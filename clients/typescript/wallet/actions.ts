@@ -7,6 +7,7 @@ import { getBlobObject } from '../src/ledger/queries.ts';
 import { MAX_COMMANDS, Transaction } from '../src/ledger/transaction.ts';
 import { formatWal, parseWal, toWalNumber } from './amounts.ts';
 import { type Effects, findField } from './effects.ts';
+import { deletePublication, extendPublication, findPublication } from './publications.ts';
 import { CLOSED_PROPOSAL, Refusal, SMALL_STAKE, shorten, visible } from './words.ts';
 
 export interface Action {
@@ -123,11 +124,15 @@ async function vote({ gateway, owner, fields }: Request): Promise<Action> {
   };
 }
 
-async function extend({ gateway, fields }: Request): Promise<Action> {
+async function extend(request: Request): Promise<Action> {
+  const { gateway, fields } = request;
   const epochs = fields.get('epochs')?.trim() ?? '';
   if (!/^[1-9]\d{0,5}$/.test(epochs)) throw new Refusal('Enter a whole number of epochs.');
   const id = requireObjectId(fields.get('object') ?? '');
-  const { blobId, storage } = await getBlobObject(gateway, id, undefined);
+  const object = await getBlobObject(gateway, id, undefined);
+  const publication = findPublication(object);
+  if (publication) return extendPublication(request, publication, Number(epochs));
+  const { blobId, storage } = object;
   const transaction = new Transaction();
   transaction.extendBlob(id, Number(epochs));
   const end = storage.endEpoch + Number(epochs);
@@ -140,9 +145,11 @@ async function extend({ gateway, fields }: Request): Promise<Action> {
   };
 }
 
-async function deleteFile({ gateway, fields }: Request): Promise<Action> {
-  const id = requireObjectId(fields.get('object') ?? '');
-  const { blobId } = await getBlobObject(gateway, id, undefined);
+async function deleteFile(request: Request): Promise<Action> {
+  const id = requireObjectId(request.fields.get('object') ?? '');
+  const object = await getBlobObject(request.gateway, id, undefined);
+  const publication = findPublication(object);
+  if (publication) return deletePublication(request, publication);
   const transaction = new Transaction();
   transaction.deleteBlob(id);
   return {
@@ -150,6 +157,8 @@ async function deleteFile({ gateway, fields }: Request): Promise<Action> {
     transaction,
     command: ['delete', '--object-ids', id],
     done: 'You have deleted the file.',
-    describe: () => `Your copy of blob ${blobId} is deleted, and nothing is refunded. Copies that others have stored stay readable.`,
+    describe: () =>
+      `This destroys your copy of blob ${object.blobId}, which cannot be undone. Nothing is refunded. ` +
+      'Copies that others have stored stay readable.',
   };
 }

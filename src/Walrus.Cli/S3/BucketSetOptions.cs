@@ -124,8 +124,9 @@ internal sealed class BucketSetOptions
     private static async Task<S3BucketBody?> FindAsync(S3Client s3, string bucket, CancellationToken cancellationToken) =>
         Array.Find((await s3.GetStatusAsync(cancellationToken)).Buckets, found => found.Name == bucket);
 
-    private static long? ParseQuota(string text) =>
-        text == None ? 0 : Quantity.TryParseSize(text, out long bytes) && bytes > 0 ? bytes : null;
+    private static long? ParseQuota(string text) => text == None ? 0
+        : (Quantity.TryParseSize(text, out long bytes) || Quantity.TryParseSizeWithUnit(text, out bytes)) && bytes > 0 ? bytes
+        : null;
 
     /// <summary>Splits a list of origins and removes trailing slashes, because browsers send origins without them.</summary>
     private static IEnumerable<string> Split(string origins) => origins.Split(',').Select(static origin => origin.Trim().TrimEnd('/'));

@@ -65,6 +65,8 @@ internal sealed class RewindCommand(CommandConsole console)
     {
         (string bucket, string prefix) = ObjectPath.Split(parsed.GetRequiredValue(_target));
         string time = parsed.GetRequiredValue(_to);
+        if (RewindTime.FindClockChange(time, console.Clock.LocalTimeZone) is var (problem, advice))
+            throw new CommandFailedException(problem, advice);
         (S3RewindOrder order, string reading) = RewindTime.Read(time, console.Clock.LocalTimeZone);
         S3RewindBody begun = await s3.BeginRewindAsync(bucket, order with { Prefix = prefix }, cancellationToken);
         long lastId = parsed.Number(_asPlanned, otherwise: begun.LastId);

@@ -28,6 +28,17 @@ internal static class Quantity
     /// <summary>Reads a number of bytes: <c>10MiB</c>, <c>1GB</c>, <c>512</c>.</summary>
     public static bool TryParseSize(string text, out long bytes) => TryParse(text, Sizes, out bytes);
 
+    /// <summary>Reads a size as pages and commands print it, such as <c>1.5 GB</c>. It needs a unit, and may have a fraction.</summary>
+    internal static bool TryParseSizeWithUnit(string text, out long bytes)
+    {
+        (string unit, long factor) = Array.Find(Sizes, size => text.EndsWith(size.Unit, StringComparison.OrdinalIgnoreCase));
+        bool isValid = decimal.TryParse(
+            text[..^unit.Length].TrimEnd(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal count)
+            && unit is not "" && count <= long.MaxValue / factor;
+        bytes = isValid ? (long)(count * factor) : 0;
+        return isValid;
+    }
+
     private static bool TryParse(string text, (string Unit, long Factor)[] units, out long value)
     {
         foreach ((string unit, long factor) in units)

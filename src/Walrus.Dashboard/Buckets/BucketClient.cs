@@ -41,6 +41,9 @@ internal sealed class BucketClient(S3Client s3, string name)
     /// <summary>The versioning status: "Enabled", "Suspended", or null if versioning was never enabled.</summary>
     public string? Versioning { get; private set; }
 
+    /// <summary>False until S3 has told the key the bucket's versioning and object lock.</summary>
+    public bool KnowsVersioning { get; private set; }
+
     /// <summary>The object lock configuration, or null if there is none.</summary>
     public XElement? Lock { get; private set; }
 
@@ -54,6 +57,7 @@ internal sealed class BucketClient(S3Client s3, string name)
     {
         Versioning = (await FindSettingAsync("versioning", "VersioningConfiguration", cancellationToken))?.Element("Status")?.Value;
         Lock = Versioning is null ? null : await FindSettingAsync("object-lock", "ObjectLockConfiguration", cancellationToken);
+        KnowsVersioning = true;
     }
 
     /// <summary>Lists one page. Keys are URL-encoded in the response, because XML cannot represent every character.</summary>
@@ -83,16 +87,53 @@ internal sealed class BucketClient(S3Client s3, string name)
             yield return [.. files.Select(static key => new BucketEntry(key))];
         foreach (string key in needsListing[true])
         {
-            BucketEntry? after = null;
-            do
+            await foreach (BucketEntry[] page in ListAllAsync(key, hasVersions, cancellationToken))
             {
-                BucketPage page = await ListAsync(key, hasFolders: false, hasVersions, after, cancellationToken);
-                BucketEntry[] found = Array.FindAll(page.Entries, entry => IsFolder(key) || entry.Key == key);
+                BucketEntry[] found = Array.FindAll(page, entry => IsFolder(key) || entry.Key == key);
                 if (found.Length > 0)
                     yield return found;
-                after = found.Length == page.Entries.Length ? page.Next : null;
+                if (found.Length < page.Length)
+                    break;
             }
-            while (after is not null);
+        }
+    }
+
+    /// <summary>Lists all objects whose keys start with a prefix, one page at a time.</summary>
+    public async IAsyncEnumerable<BucketEntry[]> ListAllAsync(
+        string prefix, bool hasVersions, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        BucketEntry? after = null;
+        do
+        {
+            (BucketEntry[] entries, after) = await ListAsync(prefix, hasFolders: false, hasVersions, after, cancellationToken);
+            yield return entries;
+        }
+        while (after is not null);
+    }
+
+    /// <summary>Lists the last version of each file among these keys and folders that has been deleted since a time.</summary>
+    public async IAsyncEnumerable<BucketEntry[]> FindDeletedAsync(
+        string[] keys, DateTimeOffset since, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        // S3 lists a key's versions from the newest to the oldest, and a page may end among them.
+        string? deleted = null;
+        await foreach (BucketEntry[] page in ExpandAsync(keys, hasVersions: true, cancellationToken))
+        {
+            List<BucketEntry> versions = [];
+            foreach (BucketEntry entry in page)
+            {
+                if (entry.IsLatest)
+                {
+                    deleted = entry.IsDeleteMarker && entry.Modified >= since ? entry.Key : null;
+                }
+                else if (entry.Key == deleted && !entry.IsDeleteMarker)
+                {
+                    versions.Add(entry);
+                    deleted = null;
+                }
+            }
+
+            yield return [.. versions];
         }
     }
 
@@ -128,12 +169,16 @@ internal sealed class BucketClient(S3Client s3, string name)
     public Task RestoreAsync(string key, string version, CancellationToken cancellationToken) =>
         CopyAsync(key, version, key, [], cancellationToken);
 
+    /// <summary>Makes a copy of a deleted file's version the current one. It never replaces a file that was written meanwhile.</summary>
+    public Task UndeleteAsync(BucketEntry version, CancellationToken cancellationToken) =>
+        CopyToFreeKeyAsync(version.Key, version.Version, version.Key, cancellationToken);
+
     /// <summary>
     /// Moves an object. It never overwrites another object, and never deletes an object that was written during the move.
     /// </summary>
     public async Task MoveAsync(string key, string target, CancellationToken cancellationToken)
     {
-        string etag = await CopyAsync(key, version: null, target, new() { ["if-none-match"] = "*" }, cancellationToken);
+        string etag = await CopyToFreeKeyAsync(key, version: null, target, cancellationToken);
         await s3.CallAsync(new(HttpMethod.Delete, name, key) { Headers = new() { ["if-match"] = etag } }, cancellationToken);
     }
 
@@ -199,6 +244,18 @@ internal sealed class BucketClient(S3Client s3, string name)
         using (XmlWriter writer = XmlWriter.Create(bytes, Writing))
             document.WriteTo(writer);
         return bytes.ToArray();
+    }
+
+    private async Task<string> CopyToFreeKeyAsync(string key, string? version, string target, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CopyAsync(key, version, target, new() { ["if-none-match"] = "*" }, cancellationToken);
+        }
+        catch (S3ClientException refusal) when (refusal.Code == "PreconditionFailed")
+        {
+            throw new S3ClientException(refusal.Code, $"{target} exists, or the file has just changed.", refusal);
+        }
     }
 
     /// <summary>

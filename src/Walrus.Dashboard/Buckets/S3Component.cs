@@ -64,12 +64,15 @@ public abstract class S3Component : ComponentBase, IDisposable
     }
 
     /// <summary>Calls a function of buckets.js.</summary>
-    private protected async Task CallScriptAsync(string function, params object?[] arguments)
+    private protected Task CallScriptAsync(string function, params object?[] arguments) =>
+        CallModuleAsync("buckets.js", function, arguments);
+
+    private protected async Task CallModuleAsync(string file, string function, params object?[] arguments)
     {
         try
         {
             await using IJSObjectReference module =
-                await Script.InvokeAsync<IJSObjectReference>("import", $"./{EmbeddedFiles.UrlOf("buckets.js")}");
+                await Script.InvokeAsync<IJSObjectReference>("import", $"./{EmbeddedFiles.UrlOf(file)}");
             if (!_leaving.IsCancellationRequested)
                 await module.InvokeVoidAsync(function, arguments);
         }

@@ -68,13 +68,7 @@ internal sealed class BlobContents(LedgerReplica replica, ReadingCommittees comm
     {
         try
         {
-            VerifiedBlobMetadata metadata = await FindAsync(id, cancellationToken);
-            byte[] start = await ReadAsync(metadata, Math.Min(metadata.UnencodedLength, ManifestRoot.Magic.Length), cancellationToken);
-            ManifestRoot.Require(start.AsSpan().SequenceEqual(ManifestRoot.Magic), "the blob is not a collection");
-            if (metadata.UnencodedLength > LargestRoot)
-                throw new UnreadableException("The collection is too large to browse here. Use the walrus command.");
-            byte[] root = await ReadAsync(metadata, metadata.UnencodedLength, cancellationToken);
-            Manifest collection = new(id, ManifestRoot.Parse(root), FetchAsync, new PageCache(bytes: 0));
+            Manifest collection = await OpenCollectionAsync(id, cancellationToken);
             FolderEntry[] entries = await collection.ListAsync(folder, from, cancellationToken).Take(count).ToArrayAsync(cancellationToken);
             return new CollectionFolder(collection, entries);
         }
@@ -82,6 +76,30 @@ internal sealed class BlobContents(LedgerReplica replica, ReadingCommittees comm
         {
             return new CollectionFolder(null, [], ex.Message);
         }
+    }
+
+    /// <summary>Lists the blobs that a collection needs, including its root. Returns null if the root cannot be read.</summary>
+    internal async Task<BlobId[]?> ListPartsAsync(BlobId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return [.. (await OpenCollectionAsync(id, cancellationToken)).Blobs];
+        }
+        catch (Exception ex) when (IsRefusal(ex) || ex is InvalidManifestException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<Manifest> OpenCollectionAsync(BlobId id, CancellationToken cancellationToken)
+    {
+        VerifiedBlobMetadata metadata = await FindAsync(id, cancellationToken);
+        byte[] start = await ReadAsync(metadata, Math.Min(metadata.UnencodedLength, ManifestRoot.Magic.Length), cancellationToken);
+        ManifestRoot.Require(start.AsSpan().SequenceEqual(ManifestRoot.Magic), "the blob is not a collection");
+        if (metadata.UnencodedLength > LargestRoot)
+            throw new UnreadableException("The collection is too large to browse here. Use the walrus command.");
+        byte[] root = await ReadAsync(metadata, metadata.UnencodedLength, cancellationToken);
+        return new Manifest(id, ManifestRoot.Parse(root), FetchAsync, new PageCache(bytes: 0));
     }
 
     private async Task<ReadOnlyMemory<byte>[]> FetchAsync(IReadOnlyList<Chunk> chunks, CancellationToken cancellationToken)

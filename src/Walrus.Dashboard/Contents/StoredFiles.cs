@@ -91,13 +91,17 @@ internal sealed class StoredFiles(LedgerReplica replica, LedgerBook book, Readin
     /// <summary>Describes a blob, or returns null if it does not match the search text.</summary>
     private async Task<StoredFile?> DescribeAsync(BlobView blob, ulong position, string text, CancellationToken cancellationToken)
     {
-        ImmutableArray<string> files = blob.Label.Type == FileLabel.Quilt ? await FindFilesAsync(blob.Id, cancellationToken) : [];
+        ImmutableArray<string> files = blob.Names.HasType(FileLabel.Quilt) ? await FindFilesAsync(blob.Id, cancellationToken) : [];
+        if (!Matches(blob, files, text) && blob.Names.Copies.FirstOrDefault(copy => Contains(copy.Label.Name, text)) is { } other)
+            blob = blob with { Named = other };
         return Matches(blob, files, text) ? new StoredFile(blob, position, await FindTimeAsync(position, cancellationToken), files) : null;
     }
 
     private static bool Matches(BlobView blob, ImmutableArray<string> files, string text) =>
         blob.Id.ToString().StartsWith(text, StringComparison.Ordinal)
-        || files.Append(blob.Label.Name).Any(name => name?.Contains(text, StringComparison.OrdinalIgnoreCase) == true);
+        || files.Append(blob.Label.Name).Any(name => Contains(name, text));
+
+    private static bool Contains(string? name, string text) => name?.Contains(text, StringComparison.OrdinalIgnoreCase) == true;
 
     private async Task<ImmutableArray<string>> FindFilesAsync(BlobId quilt, CancellationToken cancellationToken)
     {

@@ -14,17 +14,19 @@ namespace Walrus.Dashboard.Explorer;
 internal sealed record AccountRecord(
     Address Address, ulong Balance, ulong Transactions, ImmutableArray<LedgerObject> Objects, ObjectId? After)
 {
-    /// <summary>Looks up an account, and returns null if nothing was ever sent to it. Call this under the replica's lock.</summary>
+    /// <summary>Looks up an account, and returns null if it has no WAL and no objects. Call this under the replica's lock.</summary>
     /// <param name="after">The last object of the previous page, or null for the first page.</param>
     /// <param name="count">The page size.</param>
     public static AccountRecord? Find(LedgerMachine machine, Address address, ObjectId? after, int count)
     {
         ArgumentNullException.ThrowIfNull(machine);
-        if (machine.FindAccount(address) is not { } account)
+        var account = machine.FindAccount(address);
+        if (account is null && !machine.OwnedObjects(address).Any())
             return null;
         LedgerObject[] objects =
             [.. machine.OwnedObjects(address, after).Take(count + 1).Select(machine.FindObject).OfType<LedgerObject>()];
         return new AccountRecord(
-            address, account.Balance, account.Nonce, [.. objects.Take(count)], objects.Length > count ? objects[count - 1].Id : null);
+            address, account?.Balance ?? 0, account?.Nonce ?? 0, [.. objects.Take(count)],
+            objects.Length > count ? objects[count - 1].Id : null);
     }
 }

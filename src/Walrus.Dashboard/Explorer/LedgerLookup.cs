@@ -32,8 +32,8 @@ internal static class LedgerLookup
     {
         if (machine.FindNode(id) is not null)
             return Views.Notices.LinkOf(id);
-        if (machine.FindSite(id) is { } site)
-            return $"collections/{site.Collection}";
+        if (machine.FindSite(id) is not null)
+            return $"collections/{id}";
         if (machine.FindBlobObject(id) is { } blob)
             return $"blobs/{blob.BlobId}";
         return machine.FindObject(id)?.Owner is { } owner ? $"ledger/accounts/{owner}" : null;

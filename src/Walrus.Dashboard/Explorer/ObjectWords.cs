@@ -1,6 +1,7 @@
 using Walrus.Dashboard.Views;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Pools;
+using Walrus.Ledger.Publishing;
 
 namespace Walrus.Dashboard.Explorer;
 
@@ -12,7 +13,13 @@ internal static class ObjectWords
     {
         StorageReservation storage =>
             $"{Words.Bytes(storage.Size)} of unused storage, from epoch {storage.Start} until epoch {storage.End}",
+        BlobObject blob when SitePointer.Of(blob.Attributes) is { } site =>
+            $"Site {site.Name ?? "without a name"}, which shows collection {site.Collection}",
         BlobObject { CertifiedEpoch: null } blob => $"Blob {blob.BlobId} of {Words.Bytes(blob.Size)}, not certified yet",
+        BlobObject blob when FileLabel.Of(blob.Attributes).Type is PublishedObjects.RootType =>
+            $"Root of collection {blob.BlobId}, until epoch {blob.End}",
+        BlobObject blob when FileLabel.Of(blob.Attributes).Type is PublishedObjects.PartType =>
+            $"Part {blob.BlobId} of a collection, until epoch {blob.End}",
         BlobObject blob => $"Blob {blob.BlobId} of {Words.Bytes(blob.Size)}, until epoch {blob.End}",
         SharedBlob shared => $"Shared blob {shared.Blob.BlobId}, funded with {Words.Wal(shared.Funds)}",
         StakedWal { WithdrawEpoch: { } leaves } stake =>

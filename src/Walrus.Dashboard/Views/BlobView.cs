@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
-using Walrus.Ledger.Blobs;
 
 namespace Walrus.Dashboard.Views;
 
@@ -17,10 +16,16 @@ namespace Walrus.Dashboard.Views;
 public sealed record BlobView(
     BlobId Id, Level Level, string State, ulong? Size, ulong? Encoded, uint? Registered, uint? Certified, uint? Ends)
 {
-    private const int MaxObjects = 16;
+    /// <summary>The name and type that <see cref="Named"/> gives the blob.</summary>
+    public FileLabel Label => Named?.Label ?? new(Name: null, Type: null);
 
-    /// <summary>The name and type of the original file, from the blob's attributes.</summary>
-    public FileLabel Label { get; init; } = new(Name: null, Type: null);
+    internal BlobNames Names { get; init; } = BlobNames.None;
+
+    /// <summary>The object under whose name the blob is shown. It is the original, unless the viewer has asked for another.</summary>
+    internal NamedCopy? Named { get; init; }
+
+    /// <summary>The address of the blob's page, under the same name.</summary>
+    internal string Link => Named != Names.Original && Named?.Object is { } other ? $"blobs/{Id}?object={other}" : $"blobs/{Id}";
 
     internal EncodingType Encoding { get; init; } = EncodingType.RS2;
 
@@ -45,8 +50,8 @@ public sealed record BlobView(
             _ when machine.IsRegistered(id) => (Level.Notice, "Pending: the blob is paid for, but not certified yet."),
             _ => (Level.Unknown, "Expired, or blocked by a deny list."),
         };
-        (ulong Size, BlobAttributes? Attributes)[] objects = [.. machine.RegistrationsOf(id, MaxObjects)];
-        ulong? size = objects.Length > 0 ? objects[0].Size : null;
+        ulong? size = machine.RegistrationsOf(id, limit: 1) is [var registration] ? registration.Size : null;
+        BlobNames names = BlobNames.Of(machine, info);
         IEnumerable<Epoch> registered = info.Objects.Values.Select(static item => item.RegisteredEpoch);
         return new BlobView(
             id, level, state, size,
@@ -56,20 +61,10 @@ public sealed record BlobView(
             machine.FindEnd(id)?.Value)
         {
             Encoding = info.EncodingType,
-            Label = FileLabel.Of(objects.Select(static item => item.Attributes)),
+            Names = names,
+            Named = names.Original,
         };
     }
-
-    /// <summary>
-    /// Returns an object that gives the blob the name and type that are shown, or null if none does. Anybody can store the same bytes
-    /// under another name, so only the objects of the first epoch count. Call this under the replica's lock.
-    /// </summary>
-    internal ObjectId? FindLabeledObject(LedgerMachine machine) => Label is { Name: null, Type: null }
-        ? null
-        : machine.FindBlob(Id)?.Objects.Where(item => item.Value.RegisteredEpoch.Value == Registered).Take(MaxObjects)
-            .Select(item => machine.FindBlobObject(item.Key))
-            .FirstOrDefault(item => item is not null && FileLabel.Of([item.Attributes]) is var own
-                && (Label.Name is null ? own == Label : own.Name == Label.Name))?.Id;
 
     /// <summary>Returns the most recently certified blobs, newest first. Call this under the replica's lock.</summary>
     internal static ImmutableArray<BlobView> Newest(LedgerMachine machine, int most)

@@ -4,7 +4,7 @@ using Walrus.Ledger.Blobs;
 
 namespace Walrus.Dashboard.Views;
 
-/// <summary>The name and type of a blob's original file, from the blob's attributes.</summary>
+/// <summary>The name and type that one object gives its blob.</summary>
 /// <param name="Name">The file name, or null if the attributes have none.</param>
 /// <param name="Type">The media type or "quilt", or null if the attributes have none.</param>
 public sealed record FileLabel(string? Name, string? Type)
@@ -12,15 +12,14 @@ public sealed record FileLabel(string? Name, string? Type)
     /// <summary>The type of a blob that contains several files.</summary>
     public const string Quilt = "quilt";
 
-    /// <summary>Reads the attributes of all of a blob's objects. The first value that is found for each attribute is used.</summary>
-    public static FileLabel Of(IEnumerable<BlobAttributes?> attributes)
+    /// <summary>Reads an object's attributes.</summary>
+    public static FileLabel Of(BlobAttributes? attributes)
     {
-        BlobAttributes[] all = [.. attributes.OfType<BlobAttributes>()];
         string? name = ContentDispositionHeaderValue.TryParse(Find("content-disposition"), out ContentDispositionHeaderValue? header)
             ? header.FileNameStar ?? header.FileName?.Trim('"')
             : Find("filename") ?? Find("name");
         return new FileLabel(name?.Visible(), Find("_walrusBlobType") == Quilt ? Quilt : Find("content-type")?.Visible());
 
-        string? Find(string key) => all.Select(item => item.Find(key)).FirstOrDefault(static value => !string.IsNullOrWhiteSpace(value));
+        string? Find(string key) => attributes?.Find(key) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
     }
 }

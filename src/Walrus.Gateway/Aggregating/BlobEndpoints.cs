@@ -55,6 +55,8 @@ internal sealed class BlobEndpoints(Aggregator aggregator, BlobDelivery delivery
             ReadHeaders.SetValidators(http.Response, tag, takesRanges: true);
             RangeHeader.Announce(http.Response, part, size);
             ReadHeaders.SetContent(http, part?.Length ?? size, allowed, attributes);
+            if (http.Request.Query["download"] == "true")
+                ReadHeaders.SetAttachment(http.Response.Headers);
         }
     }
 }

@@ -57,6 +57,10 @@ internal static class ReadHeaders
             headers.ContentType = WalrusJson.BcsMediaType;
     }
 
+    /// <summary>Tells a browser to save the response, under the file name that it already has.</summary>
+    public static void SetAttachment(IHeaderDictionary headers) => headers.ContentDisposition =
+        headers.ContentDisposition.ToString().Split(';', 2) is [_, string parameters] ? $"attachment;{parameters}" : "attachment";
+
     /// <summary>
     /// Returns the content type that the request specifies, if it is a valid header value. Blobs have no type of their own.
     /// </summary>

@@ -12,6 +12,7 @@ internal static class ReadingCalls
         BlobId = Parameter.InPath("blob_id", "Blob id: 43 characters of URL-safe base64.", Values.BlobId),
         QuiltId = Parameter.InPath("quilt_id", "Blob id of the quilt.", Values.BlobId),
         Range = Parameter.Header("Range", "One byte range. Multiple ranges return the whole content.", "bytes=0-99"),
+        Download = Parameter.Query("download", "Tell a browser to save the blob instead of showing it.", Schema.Flag),
         IfNoneMatch = Parameter.Header("If-None-Match", "ETag of the client's cached copy.", Values.BlobId),
         Voucher = Parameter.Header("X-Walrus-Voucher", "Base64 of a signed voucher; required while the read price is above 0.");
 
@@ -66,10 +67,10 @@ internal static class ReadingCalls
     [
         .. Read(
             "/v1/blobs/{blob_id}", "readBlob", "Read a blob, or one range of it",
-            [BlobId, .. Checks, Range], [Bytes, .. Ranges], "headBlob"),
+            [BlobId, .. Checks, Download, Range], [Bytes, .. Ranges], "headBlob"),
         .. Read(
             "/v1/blobs/by-object-id/{object_id}", "readObject", "Read the blob of an object on the ledger; its attributes become headers",
-            [Parameter.InPath("object_id", "Object id: 0x and hexadecimal digits.", Values.ObjectId), .. Checks, Range],
+            [Parameter.InPath("object_id", "Object id: 0x and hexadecimal digits.", Values.ObjectId), .. Checks, Download, Range],
             [Bytes, .. Ranges]),
         .. Read("/v1/blobs/{blob_id}/byte-range", "readByteRange", "Read part of a blob without a Range header",
             [

@@ -54,6 +54,7 @@ internal sealed class StateEndpoints(LedgerReads reads, TranscriptKeeper transcr
         LedgerReads.SetHeight(http, reads.Height);
         http.Response.ContentType = WalrusJson.MediaType;
         http.Response.ContentLength = transcript.Length;
+        http.Response.Headers.ContentDisposition = $"attachment; filename=challenge-{epoch}.json";
         await transcript.CopyToAsync(http.Response.Body, http.RequestAborted);
     }
 }

@@ -14,7 +14,7 @@ public sealed class BlobTests(Browser browser, Network network)
         await using Window window = await browser.OpenAsync(network.Dashboard);
         await window.GoAsync("/blobs");
         IPage page = window.Page;
-        string text = $"hello from {Guid.NewGuid()}";
+        string text = $"grüße from {Guid.NewGuid()}";
         await page.GetByLabel("File", new() { Exact = true })
             .SetInputFilesAsync(new FilePayload { Name = "hello.txt", MimeType = "text/plain", Buffer = Encoding.UTF8.GetBytes(text) });
         await Expect(page.Locator(".upload")).ToContainTextAsync("The gateway pays");
@@ -27,6 +27,14 @@ public sealed class BlobTests(Browser browser, Network network)
         await link.ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Show preview" }).ClickAsync();
         await Expect(page.Locator("pre.content")).ToHaveTextAsync(text, new() { Timeout = 30_000 });
+
+        IDownload saved =
+            await page.RunAndWaitForDownloadAsync(() => page.GetByRole(AriaRole.Link, new() { Name = "Download" }).ClickAsync());
+        Assert.Equal(("hello.txt", text), (saved.SuggestedFilename, await File.ReadAllTextAsync(await saved.PathAsync())));
+        IPage opened = await page.Context.NewPageAsync();
+        await opened.GotoAsync((await page.GetByRole(AriaRole.Link, new() { Name = "Open", Exact = true }).GetAttributeAsync("href"))!);
+        await Expect(opened.Locator("body")).ToHaveTextAsync(text);
+        await opened.CloseAsync();
 
         await page.GetByRole(AriaRole.Button, new() { Name = "Copy blob ID" }).ClickAsync();
         await page.Keyboard.PressAsync("/");

@@ -63,6 +63,8 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
         await Page.WaitForFunctionAsync("() => document.querySelector('.preview img')?.naturalWidth > 100");
         await Link("trip").ClickAsync();
         await ChooseAsync("plan.txt", "<b>second</b>"u8.ToArray());
+        await ExpectTextAsync("A replaced file stays as an old version.");
+        await Button("Replace 1 file").ClickAsync();
         await ExpectTextAsync("1 file stored");
         await Link("plan.txt").ClickAsync();
         await Expect(Page.Locator(".preview pre")).ToHaveTextAsync("<b>second</b>");
@@ -87,8 +89,12 @@ public sealed class BucketTests(Browser browser, Network network) : BucketWindow
     private async Task UseOddKeyAsync()
     {
         await Button("New folder").ClickAsync();
-        await Page.Locator("dialog[open] input").FillAsync(OddFolder);
+        await Page.Locator("dialog[open] input").FillAsync("a");
         await AnswerAsync("Create");
+        await Link("a").WaitForAsync();
+
+        // Only another tool can create such a folder, but the page must work in it.
+        await Window.GoAsync($"/buckets/family.photos?prefix={Uri.EscapeDataString($"{OddFolder}/")}");
         await Expect(Page.Locator(".path")).ToContainTextAsync("c+d %2F&é", Slow);
         await ChooseAsync(OddName, [1, 2, 3]);
         await Expect(Page.Locator(".objects")).ToContainTextAsync(OddName, Slow);

@@ -27,6 +27,9 @@ public sealed class ChallengesTests(Browser browser, Network network)
         await Expect(window.Page.Locator(".matrix tbody tr").First).ToBeVisibleAsync();
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Verify this transcript" }).ClickAsync();
         await Expect(window.Page.Locator(".verdict")).ToContainTextAsync("Verified.", new() { Timeout = 60_000 });
+        IDownload transcript = await window.Page.RunAndWaitForDownloadAsync(
+            () => window.Page.GetByRole(AriaRole.Link, new() { Name = "Download" }).ClickAsync());
+        Assert.Equal($"challenge-{epoch}.json", transcript.SuggestedFilename);
 
         await network.AdvanceEpochAsync();
         await window.GoAsync($"/challenges/{epoch}");

@@ -110,6 +110,8 @@ public sealed class FileBrowserTests(Browser browser, Network network) : BucketW
         await Page.GetByLabel("Only names that start with").FillAsync("logs/");
         await Page.GetByLabel("Delete files after").FillAsync("30");
         await Button("Add rule for Lifecycle").ClickAsync();
+        await AnswerAsync("Add rule");
+        await Expect(Page.Locator("dialog")).ToHaveCountAsync(0);
         await ExpectTextAsync("Files starting with logs/: delete after 30 days");
         await InspectAsync("bucket-settings");
 

@@ -33,7 +33,12 @@ export async function deleteCollection(network: Network, collectionId: string, s
 }
 
 /** The other collections that the account owns, or that its sites show. */
-async function listOthers(network: Network, owner: string, collectionId: string, signal: AbortSignal | undefined): Promise<Set<string>> {
+export async function listOthers(
+  network: Network,
+  owner: string,
+  collectionId: string,
+  signal: AbortSignal | undefined,
+): Promise<Set<string>> {
   const others = new Set<string>();
   for await (const { id, attributes } of listOwned(network.gateway, 'sites', owner, signal)) {
     const site = readPointer(attributes);

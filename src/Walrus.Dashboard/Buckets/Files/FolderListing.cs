@@ -1,3 +1,4 @@
+using Walrus.Client.Text;
 using Walrus.Dashboard.Views;
 
 namespace Walrus.Dashboard.Buckets.Files;
@@ -31,6 +32,10 @@ internal sealed record FolderListing(string Prefix, BucketEntry[] Entries, strin
     }
 
     public string NameOf(BucketEntry entry) => entry.Key[Prefix.Length..];
+
+    /// <summary>Returns a name that can be seen and clicked, even if another tool has stored one of only spaces.</summary>
+    public string ShowName(BucketEntry entry) =>
+        string.IsNullOrWhiteSpace(NameOf(entry).TrimEnd('/')) ? $"(no name){NameOf(entry).Trim()}" : NameOf(entry).Visible();
 
     /// <summary>The entries whose names contain the filter, with folders first.</summary>
     public BucketEntry[] Arrange(string filter, FolderColumn column, bool isDescending)

@@ -1,3 +1,6 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Unicode;
 using Microsoft.AspNetCore.StaticFiles;
 using Walrus.Client.Text;
 
@@ -32,6 +35,11 @@ internal sealed record PreviewType(PreviewKind Kind, string? MediaType)
         };
         return new PreviewType(kind, kind == PreviewKind.Other ? null : type);
     }
+
+    /// <summary>Whether a text that starts with these bytes is UTF-8, and may have more than ASCII.</summary>
+    public static bool NeedsUtf8(byte[] start, bool isWhole) => !(isWhole && Ascii.IsValid(start))
+        && Utf8.ToUtf16(start, new char[start.Length], out _, out _, replaceInvalidSequences: false, isWhole)
+            != OperationStatus.InvalidData;
 
     /// <summary>Decodes the start of a file as text. Returns null if it is not text.</summary>
     public static string? ReadText(byte[] start) => TextFile.TryDecodeStart(start, isWhole: false);

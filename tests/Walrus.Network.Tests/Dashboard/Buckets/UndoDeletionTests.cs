@@ -44,6 +44,7 @@ public sealed class UndoDeletionTests(LiveNetwork live) : PageContext(live)
     private static async Task DeleteAsync(IRenderedComponent<BucketView> view, string button)
     {
         await view.InvokeAsync(() => view.Find(button).ClickAsync(new()));
+        await view.WaitForElementAsync("dialog [type=submit]:not([disabled])", TimeSpan.FromSeconds(30));
         Assert.Empty(view.FindAll("dialog [type=checkbox]"));
         await view.InvokeAsync(() => view.Find("dialog form").SubmitAsync());
     }

@@ -3,6 +3,9 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
 using Walrus.Dashboard.Pages;
+using Walrus.Ledger.Commands;
+using Walrus.Ledger.Objects;
+using Walrus.Ledger.Transactions;
 
 namespace Walrus.Network.Tests.Dashboard.Pages;
 
@@ -16,11 +19,12 @@ public sealed class CollectionPageTests(LiveNetwork live) : PageContext(live)
         using WalrusClient walrus = Live.Network.CreateClient(new() { Account = account });
         CollectionFile[] files = [CollectionFile.FromBytes("art/<b> #1.png", [1, 2]), CollectionFile.FromBytes("index.html", [3])];
         BlobId id = (await walrus.Collections.PublishAsync(files, new() { Name = "<i>gallery", KeepFor = TimeSpan.FromHours(2) })).Id;
-        await walrus.Sites.CreateAsync(id, "shop");
+        WalrusSite site = await walrus.Sites.CreateAsync(id, "shop");
 
         IRenderedComponent<CollectionsPage> list = await ShowAsync<CollectionsPage>();
-        Assert.Equal(["shop", "<i>gallery"], list.FindAll($"a[href='collections/{id}']").Select(static link => link.TextContent));
-        Assert.Contains("Funds are running low", list.Find("[aria-labelledby=sites] td").TextContent, StringComparison.Ordinal);
+        Assert.Equal("<i>gallery", list.Find($"a[href='collections/{id}']").TextContent);
+        Assert.StartsWith("shop", RowOf(list, $"{site.Id}"), StringComparison.Ordinal);
+        await Until("the funds are flagged", () => RowOf(list, $"{site.Id}").Contains("Funds are running low", StringComparison.Ordinal));
 
         Services.GetRequiredService<NavigationManager>().NavigateTo($"collections/{id}?path=art");
         IRenderedComponent<CollectionPage> page =
@@ -28,6 +32,29 @@ public sealed class CollectionPageTests(LiveNetwork live) : PageContext(live)
         Assert.Equal("<b> #1.png", page.Find("tbody a").TextContent);
         Assert.Equal($"http://localhost:31415/v1/collections/{id}/art/%3Cb%3E%20%231.png", page.Find("tbody a").GetAttribute("href"));
         Assert.Equal($"walrus keep {id} --for 1y", page.Find("pre").TextContent);
+    }
+
+    [Fact]
+    public async Task A_site_ends_with_its_earliest_part_and_its_page_gives_its_own_address_first()
+    {
+        using WalrusAccount account = await Live.Network.CreateAccountAsync();
+        using WalrusClient walrus = Live.Network.CreateClient(new() { Account = account });
+        BlobId id = (await walrus.Collections.PublishAsync([CollectionFile.FromBytes("a", [21])], new() { Epochs = 2 })).Id;
+        WalrusSite site = await walrus.Sites.CreateAsync(id, "uneven");
+        BlobObject root = Live.Network.Ledger.Read(machine => machine.FindHolding(id, account.Address)).Owned.Single();
+        TransactionBuilder extension = new();
+        extension.Add(new ExtendBlob(root.Id, Epochs: 20));
+        await walrus.Account.SubmitAsync(extension, CancellationToken.None);
+
+        IRenderedComponent<CollectionsPage> list = await ShowAsync<CollectionsPage>();
+        await Until("the parts are checked", () => RowOf(list, $"{site.Id}").Contains("start of epoch", StringComparison.Ordinal));
+        Assert.Matches($@"start of epoch {root.End}\D", RowOf(list, $"{site.Id}"));
+
+        IRenderedComponent<CollectionPage> page =
+            await ShowAsync<CollectionPage>(parameters => parameters.Add(static page => page.Id, $"{site.Id}"), until: "tbody a");
+        Assert.Equal(
+            [$"http://localhost:31415/v1/sites/{site.Id}/", $"http://localhost:31415/v1/collections/{id}/"],
+            page.FindAll(".card a").Take(2).Select(static link => link.GetAttribute("href")));
     }
 
     [Fact]
@@ -52,4 +79,7 @@ public sealed class CollectionPageTests(LiveNetwork live) : PageContext(live)
             await ShowAsync<CollectionPage>(parameters => parameters.Add(static page => page.Id, $"{Live.Blob.BlobId}"));
         await Until("the page has read the blob", () => page.Markup.Contains("the blob is not a collection", StringComparison.Ordinal));
     }
+
+    private static string RowOf(IRenderedComponent<CollectionsPage> list, string id) =>
+        list.Find($"tr:has(a[href='collections/{id}'])").TextContent.Trim();
 }

@@ -14,5 +14,5 @@ public sealed class FileLabelTests
     [InlineData("_walrusBlobType", "quilt", null, "quilt")]
     [InlineData("colour", "red", null, null)]
     public void Names_and_types_come_from_attributes(string key, string value, string? name, string? type) =>
-        Assert.Equal(new FileLabel(name, type), FileLabel.Of([null, BlobAttributes.Empty.With(key, value)]));
+        Assert.Equal(new FileLabel(name, type), FileLabel.Of(BlobAttributes.Empty.With(key, value)));
 }

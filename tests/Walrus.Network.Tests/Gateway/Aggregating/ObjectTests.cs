@@ -30,6 +30,17 @@ public sealed class ObjectTests(GatewayFixture fixture)
         Assert.Equal(Blob, await answer.Content.ReadAsByteArrayAsync(TestContext.Current.CancellationToken));
     }
 
+    [Theory]
+    [InlineData("inline; filename=a.png", "true", "attachment; filename=a.png")]
+    [InlineData("inline", "true", "attachment")]
+    [InlineData("inline; filename=a.png", "false", "inline; filename=a.png")]
+    public async Task A_download_is_an_attachment_with_the_same_name(string stored, string download, string sent)
+    {
+        ObjectId id = await StoreAsync(("content-disposition", stored));
+        using HttpResponseMessage answer = await GetAsync($"/v1/blobs/by-object-id/{id}?download={download}");
+        Assert.Equal(sent, answer.Content.Headers.NonValidated["Content-Disposition"].ToString());
+    }
+
     [Fact]
     public async Task Ranges_and_conditional_requests_work_by_object_id()
     {

@@ -1,6 +1,4 @@
 using System.Text.Json;
-using Walrus.Cli;
-using Walrus.Cli.S3;
 using Walrus.Client.S3;
 using Walrus.Network.Support.Cli.Support;
 using Walrus.Network.Support.S3;
@@ -71,7 +69,7 @@ public sealed class RewindCommandTests(Networks networks)
     [InlineData("2027-03-28 02:30", "did not occur")]
     [InlineData("2027-10-31 02:30", "occurred twice")]
     public void A_local_time_during_a_change_of_the_clocks_needs_an_offset(string text, string words) =>
-        Assert.Contains(words, Assert.Throws<CommandFailedException>(() => RewindTime.Read(text, Zone)).Message, StringComparison.Ordinal);
+        Assert.Contains(words, RewindTime.FindClockChange(text, Zone)?.Problem, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("rewind photos --to 01/04/2027", "an age such as 2h")]

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Walrus.Cli.S3;
+using Walrus.Client.S3;
 using Walrus.Network.Support.Cli.Support;
 
 namespace Walrus.Scenario.Tests.Cli.S3;

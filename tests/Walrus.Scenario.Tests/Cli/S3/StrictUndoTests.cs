@@ -1,5 +1,5 @@
 using System.Text;
-using Walrus.Cli.S3;
+using Walrus.Client.S3;
 using Walrus.Network.Support.Cli.Support;
 using Walrus.Network.Support.S3;
 

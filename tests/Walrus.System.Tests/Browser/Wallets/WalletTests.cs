@@ -130,7 +130,7 @@ public sealed partial class WalletTests(Browser browser) : IClassFixture<Browser
         await UploadAsync(holder, "page.html", "text/html", "<!DOCTYPE html><title>A stored page</title>"u8.ToArray());
         await OpenBlobPageAsync(holder);
         IPage stored = await holder.Page.Context.RunAndWaitForPageAsync(
-            () => holder.Page.GetByRole(AriaRole.Link, new() { Name = "Download" }).ClickAsync());
+            () => holder.Page.GetByRole(AriaRole.Link, new() { Name = "Open", Exact = true }).ClickAsync());
         await Expect(stored).ToHaveTitleAsync("A stored page");
         Assert.True(await stored.EvaluateAsync<bool>("opener === null"));
 

@@ -1,11 +1,10 @@
 using System.Globalization;
-using Walrus.Client.S3;
 using Walrus.Client.Text;
 
-namespace Walrus.Cli.S3;
+namespace Walrus.Client.S3;
 
 /// <summary>
-/// Reads and prints the times of <c>walrus s3 rewind</c>. A time without a fraction includes that whole second, because listings show
+/// Reads and prints the moment of a rewind. A time without a fraction includes that whole second, because listings show
 /// only seconds, and a rewind to the time of a version must bring back that version.
 /// </summary>
 internal static class RewindTime
@@ -27,8 +26,14 @@ internal static class RewindTime
     /// <summary>Whether a valid value of <c>--to</c> is a time without a fraction.</summary>
     public static bool IsWholeSecond(string text) => !Quantity.TryParseDuration(text, out _) && !HasFraction(text);
 
+    /// <summary>Says why a local time cannot be read, if a change of the clocks skips or repeats it.</summary>
+    public static (string Problem, string Advice)? FindClockChange(string text, TimeZoneInfo zone) =>
+        ParseLocal(text) is { } local && (zone.IsInvalidTime(local) || zone.IsAmbiguousTime(local))
+            ? ($"'{text}' {(zone.IsInvalidTime(local) ? "did not occur" : "occurred twice")} in {zone.Id}, because the clocks changed.",
+                $"Add the offset from UTC, as in \"{Describe(new DateTimeOffset(local, zone.BaseUtcOffset), text)}\".")
+            : null;
+
     /// <summary>Reads a valid value of <c>--to</c>, and says in words how it was read.</summary>
-    /// <exception cref="CommandFailedException">A change of the clocks skips or repeats the local time.</exception>
     public static (S3RewindOrder Order, string Reading) Read(string text, TimeZoneInfo zone)
     {
         if (Quantity.TryParseDuration(text, out TimeSpan age))
@@ -37,13 +42,6 @@ internal static class RewindTime
             return (OrderFor(zoned, text), Describe(zoned, text));
 
         DateTime local = ParseLocal(text)!.Value;
-        if (zone.IsInvalidTime(local) || zone.IsAmbiguousTime(local))
-        {
-            throw new CommandFailedException(
-                $"'{text}' {(zone.IsInvalidTime(local) ? "did not occur" : "occurred twice")} in {zone.Id}, because the clocks changed.",
-                $"Add the offset from UTC, as in \"{Describe(new DateTimeOffset(local, zone.BaseUtcOffset), text)}\".");
-        }
-
         DateTimeOffset time = new(local, zone.GetUtcOffset(local));
         return (OrderFor(time, text), $"{Describe(time, text)}, local time");
     }
