@@ -48,8 +48,13 @@ internal sealed class RequestEvidence
         .ToArray() is [_, ..] confirmed ? confirmed : null;
 
     /// <summary>Takes over the doubts of other processes, to check them from here. Returns whether any of them is new.</summary>
-    public bool Adopt(IEnumerable<DoubtBody> doubts) => doubts.Count(doubt =>
-        _doubts.TryAdd((doubt.Node, doubt.Blob is not null), new Doubt(doubt.Blob is { } blob ? BlobId.Parse(blob) : default))) > 0;
+    public bool Adopt(IEnumerable<DoubtBody> doubts)
+    {
+        bool hasNew = false;
+        foreach (DoubtBody doubt in doubts)
+            hasNew |= _doubts.TryAdd((doubt.Node, doubt.Blob is not null), new(doubt.Blob is { } blob ? BlobId.Parse(blob) : default));
+        return hasNew;
+    }
 
     /// <summary>Checks the doubts about a node, and returns the problems that it has, as named in <see cref="NodeHandicaps"/>.</summary>
     public async Task<string[]> CheckAsync(ObjectId node, StorageNodeClient client, int shards, CancellationToken cancellationToken)

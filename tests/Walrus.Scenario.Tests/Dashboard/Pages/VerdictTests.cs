@@ -33,7 +33,7 @@ public sealed class VerdictTests : BunitContext, IAsyncLifetime
     {
         _network = await WalrusNetwork.StartAsync(new() { Nodes = 10, Shards = 10 });
         _blob = await _network.Client.StoreAsync(new byte[1000], epochs: 50);
-        await Until("every node has the blob", () => _network.Nodes.All(node => node.Store.ListSlivers(_blob.BlobId).Count() == 2));
+        await Until("every node has the blob", () => _network.Nodes.All(node => node.Store.ListSlivers(_blob.BlobId).Count == 2));
         Services.AddParts(_network.Services(0), new DashboardOptions(GatewayPort: null) { IsDevelopment = true });
         this.AddAuthorization().SetAuthorized("developer").SetRoles(Owners.Role);
     }
