@@ -79,9 +79,9 @@ internal static class DashboardApp
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<DevelopmentControls>(process));
         services.AddSingleton(_ => new DevelopmentFunds(options.DevelopmentAccount, process.GetRequiredService<AccountSubmitters>()));
         services.AddSingleton(_ => process.GetRequiredService<StakeBook>()).AddSingleton(_ => process.GetRequiredService<YieldBook>());
-        services.AddScoped<WalletSession>();
+        services.AddSingleton(_ => process.GetRequiredService<ProposalBook>()).AddScoped<WalletSession>();
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerBook>(process));
-        services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlockSearch>(process));
+        services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlockSearch>(process)).AddSingleton<NetworkSearch>();
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<LedgerPast>(process));
         services.AddSingleton(_ => ActivatorUtilities.CreateInstance<BlobContents>(process));
         services.AddSingleton(viewer =>

@@ -65,6 +65,9 @@ internal sealed record ActorParts
     /// <summary>The event log. By default, only the newest events are kept, in memory. The caller must close it.</summary>
     public ILedgerEventLog Events { get; init; } = new MemoryEventLog();
 
+    /// <summary>The log for the outcomes of transactions and proposals. The caller must close it.</summary>
+    internal ILedgerEventLog Receipts { get; init; } = new MemoryEventLog();
+
     /// <summary>Persists the highest header that a node in this process has signed.</summary>
     internal ILedgerBookmark SignedBookmark { get; init; } = new MemoryLedgerBookmark();
 
@@ -156,6 +159,7 @@ internal static class ActorExtensions
         services.AddSingleton(parts.Founding);
         services.AddSingleton(parts.Journal);
         services.AddSingleton(parts.Events);
+        services.AddSingleton(new ReceiptLog(parts.Receipts));
         services.AddSingleton(parts.Clock);
         services.AddKeyedSingleton<TimeProvider>(NetworkClock.ServiceKey, parts.Clock);
         services.AddSingleton(new ProcessAccount(parts.Account));
@@ -191,7 +195,7 @@ internal static class ActorExtensions
         services.AddSingleton(provider => CreateReplica(provider, parts));
         services.AddSingleton(provider =>
             new LedgerWakeUps(provider.GetRequiredService<LedgerReplica>(), parts.WakeUpPause, TimeProvider.System));
-        services.AddSingleton<LedgerHistory>();
+        services.AddSingleton<LedgerHistory>().AddSingleton<ReceiptBook>();
         services.AddSingleton<CommitteeDirectory>();
         services.AddSingleton<ReadingCommittees>();
         services.AddSingleton<LedgerArchive>();

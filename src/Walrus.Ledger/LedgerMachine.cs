@@ -75,6 +75,9 @@ internal sealed partial class LedgerMachine
     /// <summary>The last block.</summary>
     public LedgerHead Head { get; private set; }
 
+    /// <summary>What the last block did. It is empty if the machine was restored at that block.</summary>
+    internal BlockOutcome HeadOutcome { get; private set; } = BlockOutcome.None;
+
     /// <summary>Executes transactions in the given order and appends the block.</summary>
     /// <param name="transactions">The candidate transactions. Refused and repeated transactions are not included in the block.</param>
     /// <param name="nowMs">The orderer's time in Unix milliseconds. A block's timestamp is never earlier than the previous one.</param>
@@ -236,6 +239,7 @@ internal sealed partial class LedgerMachine
     private void Advance(BlockDraft draft, BlockHeader header, SparseMerkleMap availability, ImmutableArray<LedgerEvent> events)
     {
         bool epochChanged = draft.State.Now > _state.Now;
+        HeadOutcome = BlockOutcome.Of(_state, draft.Effects, events);
         _indexes.Marks.Sweep(_state, draft.State);
         _indexes.Follow(_state, draft.State);
         draft.State.Commit();

@@ -3,6 +3,7 @@ using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.Payments;
 using Walrus.Client.Storing;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Errors;
@@ -141,7 +142,8 @@ public sealed partial class WalrusAccountClient
         ulong balance = await GetBalanceAsync(cancellationToken).ConfigureAwait(false);
         if (balance < frost)
         {
-            InsufficientFundsException cause = new($"Account {Address} has {balance} FROST, but this needs about {frost}.");
+            InsufficientFundsException cause =
+                new($"Account {Address} has {HumanText.Wal(balance)}, but this needs about {HumanText.Wal(frost)}.");
             throw new WalrusException(WalrusError.Refused, cause.Message, cause);
         }
     }

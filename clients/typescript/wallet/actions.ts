@@ -1,19 +1,18 @@
 // The six things that a holder can do. Each builds its transaction and its description from the same values.
 
+import { planStake, planVote } from '../src/account/staking-plans.ts';
 import { requireObjectId } from '../src/encoding/ids.ts';
 import type { Gateway } from '../src/gateway/gateway.ts';
-import { FROST_PER_WAL, getNodes, getProposals, getStakes, getWarnings, mayVoteOn } from '../src/ledger/holders.ts';
+import { formatWal, parseWal, toWalArgument } from '../src/ledger/amounts.ts';
+import { getNodes, getStakes } from '../src/ledger/holders.ts';
 import { getBlobObject } from '../src/ledger/queries.ts';
-import { MAX_COMMANDS, Transaction } from '../src/ledger/transaction.ts';
-import { formatWal, parseWal, toWalNumber } from './amounts.ts';
+import { Transaction } from '../src/ledger/transaction.ts';
 import { type Effects, findField } from './effects.ts';
-import { CLOSED_PROPOSAL, Refusal, SMALL_STAKE, shorten, visible } from './words.ts';
+import { Refusal, shorten, visible } from './words.ts';
 
 export interface Action {
   readonly title: string;
   readonly transaction: Transaction;
-  /** The FROST that it stakes, which leave the balance besides the fee and the price of storage. */
-  readonly amount?: bigint;
   readonly isVote?: true;
   /** The words of the equivalent command. */
   readonly command: readonly string[];
@@ -47,23 +46,20 @@ export function buildAction(kind: string, request: Request): Promise<Action> {
 async function stake({ gateway, fields }: Request): Promise<Action> {
   const amount = parseWal(fields.get('amount') ?? '');
   if (amount === undefined) throw new Refusal('Enter an amount of WAL, such as 100 or 1.5.');
-  if (amount < FROST_PER_WAL) throw new Refusal(SMALL_STAKE);
   const node = (await getNodes(gateway)).find(({ id }) => id === fields.get('node'));
   if (!node) throw new Refusal('Choose a node.');
-  const transaction = new Transaction();
-  transaction.stake(node.id, amount);
-  const warnings = (await getWarnings(gateway, node.id)).map((warning) => `Warning: ${visible(warning)} `);
+  const { transaction, warnings } = await planStake(gateway, node.id, amount);
+  const caution = warnings.map((warning) => `Warning: ${visible(warning)} `).join('');
   // Any other name can look like that of another node.
   const isPlain = /^[A-Za-z][\w.-]*$/.test(node.name);
   const subject = `${formatWal(amount)} with ${isPlain ? node.name : `“${visible(node.name)}” (${shorten(node.id)})`}`;
   return {
     title: `Stake ${subject}?`,
     transaction,
-    amount,
-    command: ['stake', '--node', isPlain ? node.name : node.id, '--amount', toWalNumber(amount)],
+    command: ['stake', '--node', isPlain ? node.name : node.id, '--amount', toWalArgument(amount)],
     done: `You have staked ${subject}.`,
     describe: (effects) =>
-      `${warnings.join('')}The stake with node ${shorten(node.id)} earns and votes from epoch ${findField(effects, 'activation')}. ` +
+      `${caution}The stake with node ${shorten(node.id)} earns and votes from epoch ${findField(effects, 'activation')}. ` +
       'Once it is active, a withdrawal takes up to two epochs.',
   };
 }
@@ -103,16 +99,11 @@ async function withdraw(request: Request): Promise<Action> {
 }
 
 async function vote({ gateway, owner, fields }: Request): Promise<Action> {
-  const proposal = (await getProposals(gateway, 0)).find(({ id }) => id === fields.get('proposal'));
-  if (!proposal) throw new Refusal(CLOSED_PROPOSAL);
-  const all = (await getStakes(gateway, owner, 0)).filter((own) => mayVoteOn(own, proposal.id));
-  if (all.length === 0) throw new Refusal('This wallet has no active stake that has not voted on this proposal.');
-  const voters = all.slice(0, MAX_COMMANDS);
   const side = fields.get('side') === 'for' ? 'for' : 'against';
-  const transaction = new Transaction();
-  for (const voter of voters) transaction.voteWithStake(voter.id, proposal.id, side === 'for');
-  const weight = formatWal(voters.reduce((sum, voter) => sum + voter.principal, 0n));
-  const rest = all.length > voters.length ? ` One transaction holds ${MAX_COMMANDS} stakes, so vote again with the others.` : '';
+  const { proposal, ballots } = await planVote(gateway, { address: owner, height: 0 }, fields.get('proposal') ?? '', side === 'for');
+  const [{ transaction, principal }] = ballots;
+  const weight = formatWal(principal);
+  const rest = ballots.length > 1 ? ' Your stakes do not fit into one transaction, so vote again with the others.' : '';
   return {
     title: `Vote ${side} “${visible(proposal.title)}”?`,
     transaction,

@@ -1,6 +1,7 @@
 import { create, createButton } from './elements.ts';
-import type { Outcome } from './outbox.ts';
+import type { Outcome } from './history.ts';
 import type { Quote } from './quote.ts';
+import { nameOutcome } from './words.ts';
 
 /** Shows one action from its quote to its outcome. It lies outside Blazor's part of the page. */
 export class ActionDialog {
@@ -35,9 +36,7 @@ export class ActionDialog {
     );
     this.#dialog.setAttribute('aria-describedby', 'wallet-effect');
     const confirmed = new Promise<boolean>((resolve) => {
-      const onClick = ({ detail }: MouseEvent) => {
-        // The second half of a double click on the page may land here.
-        if (detail > 1) return;
+      const onClick = () => {
         confirm.disabled = true;
         this.#close.textContent = 'Close';
         this.#close.focus();
@@ -54,7 +53,7 @@ export class ActionDialog {
   }
 
   showOutcome({ isDone, text }: Outcome): void {
-    this.#title.textContent = isDone === undefined ? 'Outcome unknown' : isDone ? 'Done' : 'Not done';
+    this.#title.textContent = nameOutcome(isDone);
     this.#details.replaceChildren();
     this.#dialog.removeAttribute('aria-describedby');
     this.#status.textContent = text;

@@ -9,6 +9,7 @@ export function create<K extends keyof HTMLElementTagNameMap>(
   return element;
 }
 
-export function createButton(label: string, onclick: (event: MouseEvent) => void, className = 'button'): HTMLButtonElement {
-  return create('button', { type: 'button', className, onclick }, label);
+/** The button ignores the second half of a double click, which would repeat the first, or land on what the first has put in its place. */
+export function createButton(label: string, onClick: () => void, className = 'button'): HTMLButtonElement {
+  return create('button', { type: 'button', className, onclick: ({ detail }) => detail > 1 || onClick() }, label);
 }

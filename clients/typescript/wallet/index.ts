@@ -1,8 +1,10 @@
 // The dashboard's wallet. `node scripts/wallet.js` bundles it into src/Walrus.Dashboard/Assets/wallet.js.
 
 import { Gateway } from '../src/gateway/gateway.ts';
+import { keepFocus } from './focus.ts';
+import type { Page } from './page-link.ts';
 import { KeyPanel } from './panel.ts';
-import { type Page, Wallet } from './wallet.ts';
+import { Wallet } from './wallet.ts';
 
 const TIMEOUT = 30_000;
 
@@ -45,6 +47,7 @@ function findObstacle(contentUrls: readonly string[]): string | undefined {
 
 function createWallet(gatewayUrl: string): Wallet {
   const created = new Wallet(new Gateway(gatewayUrl, { maxAttempts: 2, timeout: TIMEOUT }));
+  keepFocus();
   document.addEventListener('submit', (event) => {
     const form = event.target;
     if (!(form instanceof HTMLFormElement) || form.dataset.wallet === undefined) return;

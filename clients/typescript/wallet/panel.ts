@@ -3,10 +3,21 @@ import { create, createButton } from './elements.ts';
 /** The part of the page that handles key files. Blazor leaves its content alone, and binds none of it. */
 export class KeyPanel {
   readonly #controls = create('div', {});
-  readonly #notice = create('p', { className: 'wallet-notice', role: 'status', tabIndex: -1 });
+  readonly #notice = create('p', { className: 'wallet-notice', role: 'status' });
+  readonly #element: Element;
 
   constructor(element: Element) {
+    this.#element = element;
     element.replaceChildren(this.#controls, this.#notice);
+  }
+
+  get networkId(): string {
+    return this.#element.getAttribute('data-network') ?? '';
+  }
+
+  /** The accounts from which the network's gateways and S3 pay. */
+  get serverAccounts(): string[] {
+    return this.#element.getAttribute('data-servers')?.split(' ') ?? [];
   }
 
   showObstacle(reason: string): void {
@@ -21,8 +32,7 @@ export class KeyPanel {
       if (file) onFile(file);
     };
     const open = create('label', { className: 'button filled' }, 'Open a key file', input);
-    // A double click would save two keys.
-    const generate = createButton('Create a key', ({ detail }) => detail > 1 || onCreate());
+    const generate = createButton('Create a key', onCreate);
     this.#controls.replaceChildren(
       create('p', {}, 'The key stays in this tab until you close or reload it. It is never sent anywhere.'),
       create('div', { className: 'buttons' }, open, generate),
@@ -40,10 +50,5 @@ export class KeyPanel {
 
   say(text: string): void {
     this.#notice.textContent = text;
-  }
-
-  /** Keeps a keyboard's place in the page after the control that had the focus has gone. */
-  catchFocus(): void {
-    if (document.activeElement === document.body) this.#notice.focus();
   }
 }

@@ -3,12 +3,12 @@ import { WalrusError } from '../src/errors.ts';
 /** Something that the holder asked for cannot be done. The message is a sentence for them. */
 export class Refusal extends Error {}
 
-export const CLOSED_PROPOSAL = 'This proposal is closed. Voting ends with the epoch in which a change was proposed.';
-export const SMALL_STAKE = 'A stake must be at least 1 WAL.';
+const CLOSED_PROPOSAL = 'This proposal is closed. Voting ends with the epoch in which a change was proposed.';
 export const NO_WAL = 'This wallet does not have enough WAL.';
+export const UNKNOWN_OUTCOME = 'The gateway cannot tell whether this transaction took effect. Check the balance before you repeat it.';
 
 const REASONS = new Map([
-  ['EStakeBelowThreshold', SMALL_STAKE],
+  ['EStakeBelowThreshold', 'A stake must be at least 1 WAL.'],
   ['EInsufficientBalance', NO_WAL],
   ['EPoolIsNotActive', 'This node no longer accepts stake.'],
   ['EObjectNotFound', 'This stake or file no longer exists.'],
@@ -25,8 +25,11 @@ const REASONS = new Map([
   ['ENotCertified', 'The nodes have not confirmed that they hold this file.'],
   ['EBlobNotDeletable', 'This file was stored as permanent.'],
   ['EFeeTooLow', 'The fee has risen above the limit that you confirmed. Try again.'],
-  ['EWrongNonce', 'Another transaction of this wallet came first, so this one has no effect. Try again.'],
-  ['EExpiredTransaction', 'The transaction is too old to be sent. Check below whether it took effect before you repeat it.'],
+  [
+    'EWrongNonce',
+    'Another transaction of this wallet came first, so this one has no effect. Check what that one did before you try again.',
+  ],
+  ['EExpiredTransaction', 'The transaction expired before it reached the ledger, so it has no effect.'],
   ['EWrongNetwork', 'The transaction was signed for another network, so it has no effect here.'],
 ]);
 
@@ -36,13 +39,19 @@ export function explainReason(reason: string, isVote: boolean): string {
   return REASONS.get(reason) ?? `The ledger refuses this, for the reason ${reason}.`;
 }
 
+export function nameOutcome(isDone: boolean | undefined): string {
+  if (isDone === undefined) return 'Outcome unknown';
+  return isDone ? 'Done' : 'Not done';
+}
+
 /** The ledger's own reason in an error, which a proxy or a busy gateway never gives. */
 export function findLedgerReason(error: unknown): string | undefined {
   return error instanceof WalrusError && error.code === 'Refused' && /^E[A-Z][a-z]/.test(error.reason ?? '') ? error.reason : undefined;
 }
 
 export function explain(error: unknown): string {
-  const reason = findLedgerReason(error);
+  // An error without a status is the client's own, and has a better sentence than its reason.
+  const reason = error instanceof WalrusError && error.status !== undefined ? findLedgerReason(error) : undefined;
   if (reason !== undefined) return explainReason(reason, false);
   if (error instanceof WalrusError && error.isTransient) return 'The gateway cannot be reached from this browser. Try again later.';
   return error instanceof Error ? error.message : String(error);

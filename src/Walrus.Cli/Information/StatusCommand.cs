@@ -83,7 +83,7 @@ internal static class StatusCommand
         TextTable processes = new("PROCESS", "STATE", "ROLES", "BLOCKS BEHIND", "FUNDS");
         foreach (ProcessStatusBody process in status.Processes.Where(static process => process.Roles is not ["node"]))
         {
-            string funds = string.Join(", ", process.Funds.Select(static funds => $"{funds.Account} {RoundWal(funds.Balance)}"));
+            string funds = string.Join(", ", process.Funds.Select(static funds => $"{funds.Account} {HumanText.Wal(funds.Balance)}"));
             processes.Add(process.Name, process.DescribeState(), string.Join(", ", process.Roles), $"{status.CountBehind(process)}", funds);
         }
 
@@ -183,6 +183,4 @@ internal static class StatusCommand
         where proof is not null && !status.ReportsFailedProof(node.Name)
         let label = proof.IsRepaired ? "Note" : "Warning"
         select $"{label}: {node.Name.AsName()} {proof.Describe()} {proof.Advise(node.Name, isOwn: false)}";
-
-    private static string RoundWal(ulong frost) => HumanText.Wal(frost > 100_000_000_000 ? frost - frost % 1_000_000_000 : frost);
 }

@@ -80,7 +80,7 @@ internal static class NetworkFailure
             new(broken.Message, "It may have been stored anyway: if `walrus list-blobs` does not show it, run the command again."),
         ReadTooDearException dear => new(
             $"Reading the blob costs up to {HumanText.WalNumber(dear.Needed)} WAL; the limit is {HumanText.WalNumber(dear.Limit)} WAL.",
-            $"Nothing was paid beyond the limit. To read the blob, use --pay-up-to {HumanText.WalNumber(dear.Needed)}."),
+            $"Nothing was paid beyond the limit. To read the blob, use --pay-up-to {HumanText.WalArgument(dear.Needed)}."),
         GatewayUnreachableException silent => new(silent.Message, NotReached),
         BlobRefusedException refused => new(refused.Message, "Check the blob id, and that --url names a gateway of the blob's network."),
         ReadPaymentException failed =>

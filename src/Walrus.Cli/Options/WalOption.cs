@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Globalization;
+using Walrus.Client.Text;
 
 namespace Walrus.Cli.Options;
 
@@ -8,8 +8,6 @@ internal static class WalOption
 {
     /// <summary>The expected format of an amount.</summary>
     public const string Form = "an amount of WAL above 0, such as 1.5";
-
-    private const int Decimals = 9;
 
     public static Option<string> Create(string name, string description) =>
         new Option<string>(name) { Description = description, HelpName = "WAL" }.Accept(IsAmount, Form);
@@ -26,15 +24,5 @@ internal static class WalOption
     public static ulong? Frost(this ParseResult parsed, Option<string> option) =>
         parsed.GetValue(option) is { } text && TryParse(text, out ulong frost) ? frost : null;
 
-    private static bool TryParse(string text, out ulong frost)
-    {
-        frost = 0;
-        string[] parts = text.Split('.');
-        string fraction = parts.Length > 1 ? parts[1] : "";
-        if (parts.Length > 2 || fraction.Length > Decimals || (parts.Length == 2 && fraction.Length == 0))
-            return false;
-        return UInt128.TryParse(
-            parts[0] + fraction.PadRight(Decimals, '0'), NumberStyles.None, CultureInfo.InvariantCulture, out UInt128 amount)
-            && parts[0].Length > 0 && amount > 0 && amount <= ulong.MaxValue && (frost = (ulong)amount) > 0;
-    }
+    private static bool TryParse(string text, out ulong frost) => WalInput.TryParse(text, out frost) && frost > 0;
 }

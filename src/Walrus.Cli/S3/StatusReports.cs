@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using Walrus.Cli.Output;
 using Walrus.Client.S3;
@@ -16,7 +15,7 @@ internal static class StatusReports
             "CHARGED");
         foreach (S3BucketBody bucket in buckets)
         {
-            string cost = string.Create(CultureInfo.InvariantCulture, $"{(decimal)bucket.CostPerEpoch / HumanText.FrostPerWal:F9} WAL");
+            string cost = HumanText.Wal(bucket.CostPerEpoch);
             table.Add(
                 bucket.Name, bucket.Owner, bucket.DescribeAccess(), $"{bucket.Blobs}", $"{bucket.WaitingFiles}", cost,
                 bucket.Space is { ConvertingBytes: > 0 } space ? $"{bucket.Encoding} ({PercentDone(space)} %)" : bucket.Encoding ?? "full",

@@ -26,8 +26,8 @@ internal static class ListNodesCommand
         {
             table.Add(
                 node.Name.AsChoice(node.Id), node.DescribeYield(), node.DescribeProofs(), node.DescribeCommission(),
-                HumanText.Percent(node.StakeShare), HumanText.RoundWal(node.Earned.Value), HumanText.RoundWal(node.Lost.Value),
-                HumanText.RoundWal(node.Expected.Value));
+                HumanText.Percent(node.StakeShare), HumanText.Wal(node.Earned.Value), HumanText.Wal(node.Lost.Value),
+                HumanText.Wal(node.Expected.Value));
         }
 
         table.WriteTo(output);

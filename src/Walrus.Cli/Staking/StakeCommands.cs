@@ -39,6 +39,9 @@ internal static class StakeCommands
         {
             if (result.GetResult(amounts)?.Tokens.Count is { } count and not 1 && count != result.GetResult(nodes)?.Tokens.Count)
                 result.AddError($"Give one amount, or as many {amounts.Name} as {nodes.Name}.");
+            // With two nodes, 100,200 is more likely a list than one amount for both.
+            else if (result.GetResult(amounts)?.Tokens is [var one] && one.Value.Contains(',') && result.GetResult(nodes)?.Tokens.Count > 1)
+                result.AddError($"Separate several {amounts.Name} with spaces, and write one amount for several nodes without commas.");
         });
         return command.Signs(console, async (session, parsed, cancellationToken) =>
         {

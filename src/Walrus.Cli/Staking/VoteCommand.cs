@@ -25,7 +25,7 @@ internal static class VoteCommand
         }.AcceptObjectId();
         Option<string> inFavor = Flag.Create("--for", "Vote for it."), against = Flag.Create("--against", "Vote against it.");
         Option<string> wallet = AccountKey.Option(), maxFee = NetworkCommand.MaxFeeOption();
-        Command command = new("vote", "Lists the open proposals, or votes on one with the account's stakes.")
+        Command command = new("vote", "Lists the open and the last decided proposals, or votes on one with the account's stakes.")
         {
             proposal, inFavor, against, wallet, maxFee,
         };
@@ -37,7 +37,8 @@ internal static class VoteCommand
         });
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            ProposalsBody open = await HolderRoutes.RequireAsync(gateway.Ledger.GetProposalsAsync(cancellationToken));
+            using Ed25519Account? voter = AccountKey.Find(parsed, wallet);
+            ProposalsBody open = await HolderRoutes.RequireAsync(gateway.Ledger.GetProposalsAsync(voter?.Address, cancellationToken));
             if (parsed.GetValue(proposal) is not { } id)
                 return new Report(output => WriteList(output, open), json => ApiJson.Write(json, open));
             ProposalBody chosen = open.Proposals.FirstOrDefault(known => known.Id == ObjectId.Parse(id))
@@ -84,6 +85,12 @@ internal static class VoteCommand
 
     private static void WriteList(TextWriter output, ProposalsBody open)
     {
+        foreach (DecidedProposalBody decided in Enumerable.Reverse(open.Decided ?? []))
+        {
+            WriteDecided(output, decided);
+            output.WriteLine();
+        }
+
         foreach (ProposalBody proposal in open.Proposals)
         {
             WriteProposal(output, proposal);
@@ -102,11 +109,31 @@ internal static class VoteCommand
         new FieldReport()
             .Add("  proposal", $"{proposal.Id}")
             .Add("  proposed by", proposal.ProposerName)
-            .Add("  shards", $"{proposal.ShardsFor} of {proposal.Shards} for, {proposal.ShardsAgainst} against; it needs over two thirds")
-            .Add("  stake", $"{ShareOf(proposal.StakeFor)} for, {ShareOf(proposal.StakeAgainst)} against; it needs over half")
+            .Add("  shards", DescribeShards(proposal.ShardsFor, proposal.ShardsAgainst, proposal.Shards))
+            .Add("  stake", DescribeStake(proposal.StakeFor, proposal.StakeAgainst, proposal.Stake))
             .Add("  so far", proposal.IsPassing ? "passing" : "not passing")
             .WriteText(output);
+    }
 
-        string ShareOf(Amount part) => HumanText.Percent((double)part.Value / Math.Max(proposal.Stake.Value, 1));
+    private static void WriteDecided(TextWriter output, DecidedProposalBody proposal)
+    {
+        output.WriteLine($"{proposal.DescribeOutcome()}: {proposal.Title}.".Visible());
+        new FieldReport()
+            .Add("  proposal", $"{proposal.Id}")
+            .Add("  proposed by", $"{proposal.ProposerName}, in epoch {proposal.Epoch}")
+            .Add("  shards", DescribeShards(proposal.ShardsFor, proposal.ShardsAgainst, proposal.Shards))
+            .Add("  stake", DescribeStake(proposal.StakeFor, proposal.StakeAgainst, proposal.Stake))
+            .Add("  you voted", proposal.DescribeOwnVote())
+            .WriteText(output);
+    }
+
+    private static string DescribeShards(int inFavor, int against, int all) =>
+        $"{inFavor} of {all} for, {against} against; it needs over two thirds";
+
+    private static string DescribeStake(Amount inFavor, Amount against, Amount all)
+    {
+        return $"{ShareOf(inFavor)} for, {ShareOf(against)} against; it needs over half";
+
+        string ShareOf(Amount part) => HumanText.Percent((double)part.Value / Math.Max(all.Value, 1));
     }
 }

@@ -146,6 +146,7 @@ internal sealed class AmountConverter() : TextConverter<Amount>(Amount.Parse, st
 [JsonSerializable(typeof(EventPageBody))]
 [JsonSerializable(typeof(EffectsBody))]
 [JsonSerializable(typeof(BlockBody))]
+[JsonSerializable(typeof(ReceiptSearchBody))]
 [JsonSerializable(typeof(ProofBody))]
 [JsonSerializable(typeof(CheckpointBody))]
 [JsonSerializable(typeof(HandoverBody))]

@@ -40,7 +40,7 @@ internal sealed record EpochReportBody(
                 ?? [Challenge == None ? "there was no storage challenge" : "too few nodes answered for the storage challenge to count"],
             Joined is [] ? null : $"{HumanText.Names(Joined)} joined the committee",
             Left is [] ? null : $"{HumanText.Names(Left)} left the committee",
-            Rewards.Value == 0 ? "nothing was paid" : $"the nodes were paid {HumanText.RoundWal(Rewards.Value)}",
+            Rewards.Value == 0 ? "nothing was paid" : $"the nodes were paid {HumanText.Wal(Rewards.Value)}",
         ];
         return $"In epoch {Epoch}, {HumanText.Series([.. clauses.OfType<string>()])}.";
     }

@@ -92,7 +92,11 @@ internal sealed record NodeYieldBody(
 }
 
 /// <summary>The response to <c>GET /v1/ledger/proposals</c>.</summary>
-internal sealed record ProposalsBody([Description("Voting ends with this epoch.")] uint Epoch, ProposalBody[] Proposals);
+internal sealed record ProposalsBody(
+    [Description("Voting ends with this epoch.")] uint Epoch,
+    ProposalBody[] Proposals,
+    [Description("The last ten that were decided, newest first; null: the gateway cannot read them.")]
+    DecidedProposalBody[]? Decided = null);
 
 internal sealed record ProposalBody(
     ObjectId Id,
@@ -107,3 +111,31 @@ internal sealed record ProposalBody(
     Amount StakeFor,
     Amount StakeAgainst,
     [Description("The principal that was active when the epoch began.")] Amount Stake);
+
+internal sealed record DecidedProposalBody(
+    ObjectId Id,
+    [Description("The change, in words.")] string Title,
+    ObjectId Proposer,
+    string ProposerName,
+    [Description("The epoch in which it was open.")] uint Epoch,
+    [Description("The epoch in which the change takes effect; null: it was rejected.")] uint? EffectEpoch,
+    int ShardsFor,
+    int ShardsAgainst,
+    int Shards,
+    Amount StakeFor,
+    Amount StakeAgainst,
+    [Description("The principal that was active when its epoch began.")] Amount Stake,
+    [Description("The principal with which the stakes of the account `voter` voted for it.")] Amount OwnFor,
+    Amount OwnAgainst)
+{
+    public string DescribeOutcome() => EffectEpoch is { } effect ? $"Adopted, with effect from epoch {effect}" : "Rejected";
+
+    /// <summary>Says how the voter's stakes voted, such as "against it with 150 WAL", or returns null if none did.</summary>
+    public string? DescribeOwnVote() => (OwnFor.Value, OwnAgainst.Value) switch
+    {
+        (0, 0) => null,
+        (var inFavor, 0) => $"for it with {HumanText.Wal(inFavor)}",
+        (0, var against) => $"against it with {HumanText.Wal(against)}",
+        var (inFavor, against) => $"for it with {HumanText.Wal(inFavor)}, and against it with {HumanText.Wal(against)}",
+    };
+}

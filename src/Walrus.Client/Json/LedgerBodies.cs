@@ -144,6 +144,15 @@ internal sealed record EffectsBody(
     [OmitNull] string? Reason, [OmitNull] uint? CommandIndex,
     CostBody Cost, ObjectId[] Created, ObjectId[] Mutated, ObjectId[] Deleted, LedgerEventBody[] Events);
 
+internal sealed record ReceiptBody(
+    string Digest, ulong Height, [Keywords("""{"enum":["ok","aborted"]}""")] string Status,
+    [OmitNull] string? Reason, [OmitNull] uint? CommandIndex, CostBody Cost);
+
+internal sealed record ReceiptSearchBody(
+    [Description("null: the transaction is in none of the blocks that were searched.")] ReceiptBody? Receipt,
+    [Description("The lowest height that was searched.")] ulong Oldest,
+    [Description("Whether a search with `before` set to `oldest` covers more blocks.")] bool HasOlder);
+
 internal sealed record CostBody(Amount Storage, Amount Write, Amount Other);
 
 internal sealed record BlockBody(

@@ -33,6 +33,12 @@ internal static class HolderQueries
     public static Task<ProposalsBody> GetProposalsAsync(this LedgerClient ledger, CancellationToken cancellationToken) =>
         ledger.GetJsonAsync("/v1/ledger/proposals", ApiJson.Read<ProposalsBody>, cancellationToken);
 
+    /// <summary>Also asks how an account voted on the proposals that have been decided.</summary>
+    public static Task<ProposalsBody> GetProposalsAsync(this LedgerClient ledger, Address? voter, CancellationToken cancellationToken) =>
+        voter is null
+            ? ledger.GetProposalsAsync(cancellationToken)
+            : ledger.GetJsonAsync($"/v1/ledger/proposals?voter={voter}", ApiJson.Read<ProposalsBody>, cancellationToken);
+
     /// <summary>
     /// Returns the id of a node that is given by its name or its id, or null if no node has that name. An id is never looked up, because
     /// anybody can register a node whose name is another node's id.

@@ -1,4 +1,5 @@
 using Walrus.Client.Http;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Payments;
@@ -32,7 +33,7 @@ internal sealed class VoucherRefusedException(string reason, string message) : R
 /// <param name="needed">The estimated cost of the read, in FROST.</param>
 /// <param name="limit">The spending limit, in FROST.</param>
 internal sealed class ReadTooDearException(BlobId blob, ulong needed, ulong limit)
-    : ReadPaymentException($"Reading {blob} costs up to {needed} FROST, and {limit} may be spent.")
+    : ReadPaymentException($"Reading {blob} costs up to {HumanText.Wal(needed)}, and {HumanText.Wal(limit)} may be spent.")
 {
     /// <summary>The estimated cost of the read, in FROST.</summary>
     public ulong Needed { get; } = needed;

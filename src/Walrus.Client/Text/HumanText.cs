@@ -48,15 +48,18 @@ internal static class HumanText
         return $"{RoundNumber(bytes)} {unit}";
     }
 
-    /// <summary>Formats an exact amount, such as "2,100 FROST" or "1.500000001 WAL".</summary>
-    public static string Wal(ulong frost) => frost < WalThreshold ? Frost(frost) : $"{WalNumber(frost)} WAL";
+    /// <summary>Formats an exact amount, such as "2,100 FROST" or "1,000.5 WAL". <see cref="WalInput"/> reads it.</summary>
+    public static string Wal(ulong frost) => frost is > 0 and < WalThreshold ? Frost(frost) : $"{WalNumber(frost)} WAL";
 
-    /// <summary>Formats an estimated amount, such as "2,100 FROST" or "1.5 WAL".</summary>
+    /// <summary>Formats an estimate, such as "2,100 FROST" or "1.5 WAL". A balance or a payment is never shown this way.</summary>
     public static string RoundWal(double frost) =>
         frost is > 0 and < WalThreshold ? $"{RoundNumber(frost)} FROST" : $"{RoundNumber(frost / FrostPerWal)} WAL";
 
-    /// <summary>Formats an exact amount in WAL without the unit, as a user types it in an option.</summary>
-    public static string WalNumber(ulong frost) => ((decimal)frost / FrostPerWal).ToString("0.#########", CultureInfo.InvariantCulture);
+    /// <summary>Formats an exact amount in WAL without the unit, for a place that names the unit itself.</summary>
+    public static string WalNumber(ulong frost) => ((decimal)frost / FrostPerWal).ToString("#,0.#########", CultureInfo.InvariantCulture);
+
+    /// <summary>Formats an exact amount in WAL as one word that no shell changes, for an option of the command.</summary>
+    public static string WalArgument(ulong frost) => WalNumber(frost).Replace(",", "", StringComparison.Ordinal);
 
     public static string Frost(ulong frost) => $"{Number(frost)} FROST";
 

@@ -8,7 +8,7 @@ using Walrus.Runtime.Replication.Replica;
 namespace Walrus.Dashboard.Explorer;
 
 /// <summary>Reads blocks and transactions of any age from the journal, together with the events that this process retains.</summary>
-internal sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, LedgerHistory history)
+internal sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, LedgerHistory history, ReceiptBook receipts)
 {
     private const ulong EventsBack = 50_000;
     private const int Page = 1000;
@@ -43,27 +43,39 @@ internal sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, L
         IReadOnlyList<LedgerEvent>? events = height == 0 || effects.Contains(null)
             ? await history.OfBlockAsync(height, cancellation)
             : null;
-        TransactionRecord[] transactions =
-        [
-            .. block.Transactions.Select((signed, index) => new TransactionRecord(
-                signed, block.Header, effects[index],
-                effects[index]?.Events ?? (IReadOnlyList<LedgerEvent>?)events?.Where(item => item.TransactionIndex == index).ToArray())),
-        ];
-        return new BlockRecord(
-            block.Header, transactions, events?.Where(static item => item.TransactionIndex == LedgerEvent.NoTransaction).ToArray() ?? []);
+        ILookup<uint, LedgerEvent>? byTransaction = events?.ToLookup(static item => item.TransactionIndex);
+        TransactionRecord[] transactions = Describe(
+            block, await receipts.OfBlockAsync(block, cancellation),
+            index => effects[index]?.Events ?? (IReadOnlyList<LedgerEvent>?)byTransaction?[(uint)index].ToArray());
+        return new BlockRecord(block.Header, transactions, [.. byTransaction?[LedgerEvent.NoTransaction] ?? []]);
     }
 
-    /// <summary>
-    /// Finds a transaction. An expired transaction is found only if the height of its block is given. Otherwise, returns null.
-    /// </summary>
-    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
-    public async Task<TransactionRecord?> FindTransactionAsync(TransactionDigest digest, ulong? height, CancellationToken cancellation)
+    /// <summary>Returns a block's transactions for a list, which needs no events. An outcome that cannot be read is unknown.</summary>
+    public async Task<IReadOnlyList<TransactionRecord>> ListOutcomesAsync(Block block, CancellationToken cancellation)
     {
-        ulong? place = replica.Read(machine => machine.FindEffects(digest))?.Height ?? height;
-        return place is { } known && await FindBlockAsync(known, cancellation) is { } block
-            ? block.Transactions.FirstOrDefault(transaction => transaction.Signed.Digest == digest)
-            : null;
+        try
+        {
+            TransactionReceipt?[] kept = await receipts.OfBlockAsync(block, cancellation);
+            // A block may be older than the receipts. Its events still show which transactions have succeeded.
+            return kept.Contains(null) && await FindBlockAsync(block.Header.Height, cancellation) is { } whole
+                ? whole.Transactions
+                : Describe(block, kept, static _ => null);
+        }
+        catch (EventsUnreadableException)
+        {
+            return Describe(block, new TransactionReceipt?[block.Transactions.Length], static _ => null);
+        }
     }
+
+    /// <summary>Searches for a block's hash or a transaction's digest, in the blocks below a height or from the newest down.</summary>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
+    internal Task<ReceiptSearch> SearchAsync(Bytes32 key, long? before, CancellationToken cancellation) =>
+        receipts.SearchAsync(key, from: 0, before > 0 ? (ulong)before : ulong.MaxValue, cancellation);
+
+    /// <summary>Returns a transaction of a block, or null if the block does not have it.</summary>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
+    public async Task<TransactionRecord?> FindTransactionAsync(TransactionDigest digest, ulong height, CancellationToken cancellation) =>
+        (await FindBlockAsync(height, cancellation))?.Transactions.FirstOrDefault(transaction => transaction.Signed.Digest == digest);
 
     /// <summary>Returns the time of the event at a position, or null if this process no longer retains the event.</summary>
     public async Task<DateTimeOffset?> FindTimeAsync(ulong position, CancellationToken cancellation)
@@ -109,4 +121,7 @@ internal sealed class LedgerBook(LedgerReplica replica, LedgerArchive archive, L
             ? BlobCertificate.Find(block.Transactions[(int)certified.TransactionIndex], blob)
             : null;
     }
+
+    private static TransactionRecord[] Describe(Block block, TransactionReceipt?[] kept, Func<int, IReadOnlyList<LedgerEvent>?> eventsOf) =>
+        [.. block.Transactions.Select((signed, i) => new TransactionRecord(signed, block.Header, eventsOf(i)) { Receipt = kept[i] })];
 }

@@ -1,25 +1,23 @@
-using System.Globalization;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Dashboard.Explorer;
 
-/// <summary>Finds the page for a search term.</summary>
+/// <summary>Finds the page for one of the ledger's identifiers.</summary>
 internal static class LedgerLookup
 {
-    /// <summary>Returns the page's URL, or null if the term is not a ledger identifier. Call this under the replica's lock.</summary>
+    /// <summary>
+    /// Returns the page for an id or a digest, or null if the term is none, or the state has no such account or object. Call this under the
+    /// replica's lock.
+    /// </summary>
     public static string? Find(LedgerMachine machine, string text)
     {
         ArgumentNullException.ThrowIfNull(machine);
         ArgumentNullException.ThrowIfNull(text);
         text = text.Trim();
-        if (ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong height))
-            return $"ledger/blocks/{height}";
-        if (machine.Nodes().FirstOrDefault(node => string.Equals(node.Name, text, StringComparison.OrdinalIgnoreCase)) is { } named)
-            return Views.Notices.LinkOf(named.Id);
         if (ObjectId.TryParse(text, out ObjectId id))
-            return FindObject(machine, id) ?? $"ledger/accounts/{new Address(id.Bytes)}";
+            return FindObject(machine, id) ?? FindProposal(machine, id) ?? FindAccount(machine, new Address(id.Bytes));
         bool isBlob = BlobId.TryParse(text, out BlobId blob);
         // Some strings are valid as both a digest and a blob id. Prefer the blob if the ledger has it.
         if (TransactionDigest.TryParse(text, out TransactionDigest digest) && !(isBlob && machine.FindBlob(blob) is not null))
@@ -38,4 +36,10 @@ internal static class LedgerLookup
             return $"blobs/{blob.BlobId}";
         return machine.FindObject(id)?.Owner is { } owner ? $"ledger/accounts/{owner}" : null;
     }
+
+    private static string? FindProposal(LedgerMachine machine, ObjectId id) =>
+        machine.Proposals().Any(open => open.Id == id) ? $"ledger/objects/{id}" : null;
+
+    private static string? FindAccount(LedgerMachine machine, Address address) =>
+        machine.FindAccount(address) is not null || machine.OwnedObjects(address).Any() ? $"ledger/accounts/{address}" : null;
 }

@@ -17,8 +17,8 @@ internal static class SecurityHeaders
         IHeaderDictionary headers = http.Response.Headers;
         // Files go from the browser straight to the gateway and to S3, and previews come from S3.
         string page = $"{http.Request.Scheme}://{http.Request.Host}";
-        string? gateway = options.GatewayUrl(page) is { } url ? new Uri(url).GetLeftPart(UriPartial.Authority) : null;
-        string? s3 = options.S3.PolicySource(page);
+        string? gateway = options.GatewayUrl(page) is { } url ? ToSource(new Uri(url).GetLeftPart(UriPartial.Authority)) : null;
+        string? s3 = options.S3.PolicySource(page) is { } origin ? ToSource(origin) : null;
         string previews = s3 is null ? "img-src 'self' data:;" : $"img-src 'self' data: {s3}; media-src {s3}; frame-src {s3};";
         string?[] parts = [Policy, previews, "connect-src 'self'", gateway, s3];
         headers.ContentSecurityPolicy = string.Join(' ', parts.OfType<string>());
@@ -31,6 +31,9 @@ internal static class SecurityHeaders
         headers["Referrer-Policy"] = options.SignIn is null ? "no-referrer" : "same-origin";
         return next(http);
     });
+
+    /// <summary>A policy cannot name an IPv6 address, so such an origin becomes its scheme and port with any host.</summary>
+    private static string ToSource(string origin) => origin.Split('[', ']') is [var scheme, _, var port] ? $"{scheme}*{port}" : origin;
 
     private static bool IsLoopback(string host) => IPAddress.TryParse(host, out IPAddress? address)
         ? !address.IsIPv4MappedToIPv6 && IPAddress.IsLoopback(address)

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
 using Walrus.Ledger.Errors;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Queries;
 
 namespace Walrus.Dashboard.Views;
@@ -18,9 +19,19 @@ internal sealed record StakeOutlook(StakeForecast Forecast, uint Epochs, ulong E
     public static StakeOutlook Of(LedgerMachine machine, ObjectId node, ulong amount)
     {
         ArgumentNullException.ThrowIfNull(machine);
-        StakeForecast forecast = machine.ForecastStake(node, amount);
-        Epoch since = StakeEarnings.FindFirstRecent(machine, node);
-        return new StakeOutlook(forecast, machine.Epoch.Value - since.Value, machine.StakingRewards(node, amount, since, machine.Epoch));
+        LedgerException.Require(amount <= Genesis.Supply, Reason.EOverflow);
+        try
+        {
+            StakeForecast forecast = machine.ForecastStake(node, amount);
+            Epoch since = StakeEarnings.FindFirstRecent(machine, node);
+            ulong earned = machine.StakingRewards(node, amount, since, machine.Epoch);
+            return new StakeOutlook(forecast, machine.Epoch.Value - since.Value, earned);
+        }
+        catch (OverflowException)
+        {
+            // The recent yield of a small pool can be more than a large stake could ever earn.
+            throw new LedgerException(Reason.EOverflow);
+        }
     }
 
     /// <summary>Explains why the ledger would reject a stake.</summary>

@@ -6,9 +6,6 @@ namespace Walrus.Dashboard.Views;
 /// <summary>Formats values for display.</summary>
 internal static class Words
 {
-    /// <summary>Amounts below this many FROST are shown with full precision.</summary>
-    public const ulong SmallestWal = 1_000_000;
-
     /// <summary>Formats a count with a singular or plural noun, such as "1 node" or "3 nodes".</summary>
     public static string Count(long count, string one, string? many = null) => HumanText.Count(count, one, many);
 
@@ -18,8 +15,8 @@ internal static class Words
     /// <summary>Formats a size, such as "512 B" or "1.5 GiB".</summary>
     public static string Bytes(ulong bytes) => HumanText.Size(bytes, smallestUnit: "B");
 
-    /// <summary>Formats an amount in the unit that the command line uses: FROST if it is tiny, and otherwise WAL.</summary>
-    public static string Wal(ulong frost) => frost is > 0 and < HumanText.WalThreshold ? HumanText.Wal(frost) : $"{WalNumber(frost)} WAL";
+    /// <summary>Formats an exact amount, as the command line does: in FROST if it is tiny, and otherwise in WAL.</summary>
+    public static string Wal(ulong frost) => HumanText.Wal(frost);
 
     /// <summary>Formats an amount in a column of amounts, where a zero with a unit would stand out.</summary>
     internal static string WalOrNone(ulong frost) => frost == 0 ? "none" : Wal(frost);
@@ -27,9 +24,8 @@ internal static class Words
     /// <summary>Formats a price per MiB. Prices are so small that they are shown in FROST.</summary>
     internal static string Price(ulong frost) => HumanText.Frost(frost);
 
-    /// <summary>Formats an amount of FROST in WAL, without the unit. Tiny amounts are shown with full precision.</summary>
-    public static string WalNumber(ulong frost) =>
-        frost < SmallestWal ? HumanText.WalNumber(frost) : Short((double)frost / HumanText.FrostPerWal);
+    /// <summary>Formats an exact amount in WAL, without the unit.</summary>
+    public static string WalNumber(ulong frost) => HumanText.WalNumber(frost);
 
     /// <summary>Formats the exact amount, for tooltips.</summary>
     public static string Frost(ulong frost) => $"{HumanText.Frost(frost)} (1 WAL = 1,000,000,000 FROST)";
@@ -84,7 +80,6 @@ internal static class Words
         DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(milliseconds, (ulong)DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
     // Small values keep more decimals, so that a rate does not appear as zero.
-    // Large values are rounded down, so that a balance is not overstated.
     private static string Short(double value) => value is > 0 and < 0.1
         ? value.ToString("0.######", CultureInfo.InvariantCulture)
         : HumanText.RoundNumber(value >= 100 ? Math.Floor(value) : value);

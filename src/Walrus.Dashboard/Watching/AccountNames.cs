@@ -11,7 +11,7 @@ namespace Walrus.Dashboard.Watching;
 /// </summary>
 internal sealed class AccountNames(ProcessIdentity self, bool isDevelopment)
 {
-    public const string S3 = "S3";
+    public const string S3 = "S3", Faucet = "Faucet";
 
     private readonly Dictionary<Address, (string Role, string Process)> _roles =
         self.Accounts.DistinctBy(static own => own.Value).ToDictionary(static own => own.Value, own => (own.Key, self.Name));
@@ -41,7 +41,7 @@ internal sealed class AccountNames(ProcessIdentity self, bool isDevelopment)
         Dictionary<Address, string> names = [];
         GenesisAccount[] funded = [.. genesis.Accounts.Where(static account => account.Balance == GenesisDefaults.DevelopmentBalance)];
         if (isDevelopment && funded is [var faucet])
-            names[faucet.Address] = "Faucet";
+            names[faucet.Address] = Faucet;
         foreach ((Address address, (string role, string process)) in _roles)
         {
             string title = role == "s3" ? S3 : "Gateway";

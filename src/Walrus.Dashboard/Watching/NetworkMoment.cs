@@ -109,6 +109,10 @@ public sealed record NetworkMoment
         .Where(static known => known.Value.StartsWith(Watching.AccountNames.S3, StringComparison.Ordinal))
         .Select(static known => known.Key);
 
+    /// <summary>The accounts from which gateways and S3 pay.</summary>
+    internal IEnumerable<Address> ServerAccounts =>
+        AccountNames.Where(static known => known.Value != Watching.AccountNames.Faucet).Select(static known => known.Key);
+
     /// <summary>Whether this process serves user requests.</summary>
     internal bool HasTraffic => HasGateway || Trends.Any(static point => point.Counts.S3 > 0);
 

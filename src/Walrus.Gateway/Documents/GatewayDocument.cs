@@ -45,6 +45,7 @@ internal static class GatewayDocument
             typeof(HoldingsBody), typeof(ObjectPageBody), typeof(OriginBody), typeof(ListingBody), typeof(BlockedCollectionBody),
             typeof(EvmProofBody), typeof(EvmReadProofBody), typeof(KeeperBody), typeof(KeeperQuoteBody), typeof(KeeperOrderBody),
             typeof(KeeperEndowmentBody), typeof(HistoryBody), typeof(StakePageBody), typeof(YieldsBody), typeof(ProposalsBody),
+            typeof(ReceiptSearchBody),
         ];
         JsonObject schemas = new BodySchemas(ApiJson.Writing, bodies).AddTo(ApiDocument.ReadSchemas(typeof(GatewayDocument).Assembly));
         new BodySchemas(TranscriptJson.Default.Options, typeof(ChallengeTranscript)).AddTo(schemas);

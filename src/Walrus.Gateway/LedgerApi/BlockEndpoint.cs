@@ -2,6 +2,7 @@ using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Walrus.Client.Http;
+using Walrus.Client.Json;
 using Walrus.Gateway.Http;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Events;
@@ -13,10 +14,10 @@ namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
 /// <c>GET /v1/ledger/blocks/{height}</c>: returns a block's header, transactions and events as JSON, or the block itself as BCS. Blocks of
-/// any age are read from the journal, and their events from this process's event log. The outcome of a transaction is available until the
-/// transaction expires.
+/// any age are read from the journal, and their events and outcomes from this process's logs.
 /// </summary>
-internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, LedgerArchive archive, LedgerHistory history)
+internal sealed class BlockEndpoint(
+    LedgerReads reads, LedgerReplica replica, LedgerArchive archive, LedgerHistory history, ReceiptBook receipts)
 {
     private const int Running = 8;
     private const int Waiting = 56;
@@ -35,24 +36,22 @@ internal sealed class BlockEndpoint(LedgerReads reads, LedgerReplica replica, Le
         Block block = await archive.FindAsync(height, http.RequestAborted)
             ?? throw Refusals.Ledger(ErrorStatus.NotFound, "BLOCK_NOT_FOUND", $"there is no block {height} yet");
 
-        bool isBcs = LedgerReads.WantsBcs(http.Request);
-        List<TransactionEffects?> effects = isBcs
-            ? []
-            : replica.Read(machine => block.Transactions.Select(signed => machine.FindEffects(signed.Digest)).ToList());
-        IReadOnlyList<LedgerEvent>? events = isBcs ? null : await EventsAsync(block, effects, http.RequestAborted);
-        await LedgerReads.AnswerAsync(http, reads.Height, block, found => LedgerJson.Of(found, effects, events));
+        BlockBody? body = LedgerReads.WantsBcs(http.Request) ? null : await DescribeAsync(block, http.RequestAborted);
+        await LedgerReads.AnswerAsync(http, reads.Height, block, _ => body!);
     }
 
-    /// <summary>Returns the block's events, or null if this process does not retain them.</summary>
-    private async Task<IReadOnlyList<LedgerEvent>?> EventsAsync(
-        Block block, List<TransactionEffects?> effects, CancellationToken cancellationToken)
+    private async Task<BlockBody> DescribeAsync(Block block, CancellationToken cancellationToken)
     {
+        List<TransactionEffects?> effects =
+            replica.Read(machine => block.Transactions.Select(signed => machine.FindEffects(signed.Digest)).ToList());
         // Block 0 has events without transactions.
         if (block.Header.Height > 0 && !effects.Contains(null))
-            return [.. effects.SelectMany(static known => known!.Events)];
+            return LedgerJson.Of(block, effects.Select(static own => own!.Status), [.. effects.SelectMany(static own => own!.Events)]);
         try
         {
-            return await history.OfBlockAsync(block.Header.Height, cancellationToken);
+            TransactionReceipt?[] kept = await receipts.OfBlockAsync(block, cancellationToken);
+            IReadOnlyList<LedgerEvent>? events = await history.OfBlockAsync(block.Header.Height, cancellationToken);
+            return LedgerJson.Of(block, kept.Select(static receipt => receipt?.Status), events);
         }
         catch (EventsUnreadableException exception)
         {

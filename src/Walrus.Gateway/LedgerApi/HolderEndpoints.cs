@@ -9,7 +9,7 @@ using Walrus.Runtime.Replication.History;
 
 namespace Walrus.Gateway.LedgerApi;
 
-/// <summary>The routes for holders of WAL: their stakes, the nodes' yields and the open proposals.</summary>
+/// <summary>The routes for holders of WAL: their stakes, the nodes' yields and the proposals.</summary>
 internal sealed class HolderEndpoints(LedgerReads reads, StakeBook stakes, YieldBook yields, ProposalBook proposals)
 {
     private const uint DefaultLimit = 100;
@@ -18,7 +18,7 @@ internal sealed class HolderEndpoints(LedgerReads reads, StakeBook stakes, Yield
     {
         reads.Map(routes, "/v1/ledger/accounts/{address}/stakes", AnswerStakesAsync);
         reads.Map(routes, "/v1/ledger/yields", (http, _) => AnswerYieldsAsync(http));
-        reads.Map(routes, "/v1/ledger/proposals", (http, _) => reads.TryAnswerAsync(http, proposals.List));
+        reads.Map(routes, "/v1/ledger/proposals", AnswerProposalsAsync);
     }
 
     private Task AnswerStakesAsync(HttpContext http, QueryReader query)
@@ -27,6 +27,12 @@ internal sealed class HolderEndpoints(LedgerReads reads, StakeBook stakes, Yield
         ObjectId? after = StateEndpoints.ReadCursor(query);
         (int limit, uint before) = (query.Limit(DefaultLimit), query.Number("before") ?? uint.MaxValue);
         return reads.TryAnswerAsync(http, machine => stakes.ReadPage(machine, owner, after, limit, before));
+    }
+
+    private async Task AnswerProposalsAsync(HttpContext http, QueryReader query)
+    {
+        DecidedProposalBody[]? decided = await proposals.ListDecidedAsync(query.Address("voter"), http.RequestAborted);
+        await reads.TryAnswerAsync(http, machine => proposals.List(machine) with { Decided = decided });
     }
 
     private async Task AnswerYieldsAsync(HttpContext http)

@@ -36,7 +36,8 @@ internal static class LedgerApiRoutes
         services.GetRequiredService<ClockDriver>().Transcripts = transcripts;
         new StateEndpoints(reads, transcripts).Map(routes);
         new EventsEndpoint(reads, history, new EventStream(replica, history, clock, lifetime.ApplicationStopping)).Map(routes);
-        new BlockEndpoint(reads, replica, services.GetRequiredService<LedgerArchive>(), history).Map(routes);
+        ActivatorUtilities.CreateInstance<BlockEndpoint>(services, reads).Map(routes);
+        ActivatorUtilities.CreateInstance<ReceiptEndpoint>(services, reads).Map(routes);
         new ProofEndpoints(
             reads, services.GetRequiredService<AvailabilityProver>(), services.GetRequiredService<CheckpointKeeper>(), replica).Map(routes);
         new SubmitEndpoint(reads, replica, services.GetRequiredService<ILedgerOrderer>(), clock).Map(routes);

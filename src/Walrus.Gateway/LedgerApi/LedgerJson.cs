@@ -12,6 +12,7 @@ using Walrus.Ledger.Events;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Proofs;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Replication.History;
 
 namespace Walrus.Gateway.LedgerApi;
 
@@ -79,13 +80,17 @@ internal static class LedgerJson
     public static JsonElement Of(Command command) => RecordJson.ToElement(command, ("kind", command.Kind.ToString()));
 
     public static EffectsBody Of(TransactionEffects effects) => new(
-        effects.Digest.ToString(), effects.Height, StatusOf(effects), effects.Status.AbortReason, AbortedCommand(effects),
+        effects.Digest.ToString(), effects.Height, StatusOf(effects.Status), effects.Status.AbortReason, AbortedCommand(effects.Status),
         new CostBody(effects.Cost.Storage, effects.Cost.Write, effects.Cost.Other),
         [.. effects.Created], [.. effects.Mutated], [.. effects.Deleted], [.. effects.Events.Select(Of)]);
 
-    public static BlockBody Of(Block block, IReadOnlyList<TransactionEffects?> effects, IReadOnlyList<LedgerEvent>? events) => new(
+    public static ReceiptBody Of(TransactionReceipt receipt, ulong height) => new(
+        receipt.Digest.ToString(), height, StatusOf(receipt.Status), receipt.Status.AbortReason, AbortedCommand(receipt.Status),
+        new CostBody(receipt.Cost.Storage, receipt.Cost.Write, receipt.Cost.Other));
+
+    public static BlockBody Of(Block block, IEnumerable<TransactionStatus?> statuses, IReadOnlyList<LedgerEvent>? events) => new(
         block.Header.Height, Hex(block.Header.ComputeHash()), Of(block.Header),
-        [.. block.Transactions.Zip(effects, Of)], events?.Select(Of).ToArray());
+        [.. block.Transactions.Zip(statuses, Of)], events?.Select(Of).ToArray());
 
     /// <summary>Returns the proof with a readable copy of its statement. Verifiers use only <paramref name="bcs"/>.</summary>
     public static ProofBody Of(AvailabilityProof proof, byte[] bcs)
@@ -117,15 +122,14 @@ internal static class LedgerJson
         header.Epoch.Value, Hex(header.TransactionRoot), Hex(header.EventRoot), Hex(header.AvailabilityRoot), Hex(header.CommitteeHash),
         header.NextCommitteeHash is { } next ? Hex(next) : null);
 
-    private static BlockTransactionBody Of(SignedTransaction signed, TransactionEffects? effects) => new(
+    private static BlockTransactionBody Of(SignedTransaction signed, TransactionStatus? status) => new(
         signed.Digest.ToString(), signed.Transaction.Sender, signed.Transaction.Nonce, signed.Transaction.Expiry.Value,
-        effects is null ? null : StatusOf(effects), effects?.Status.AbortReason,
-        AbortedCommand(effects), [.. signed.Transaction.Commands.Select(Of)]);
+        status is null ? null : StatusOf(status), status?.AbortReason,
+        AbortedCommand(status), [.. signed.Transaction.Commands.Select(Of)]);
 
-    private static string StatusOf(TransactionEffects effects) => effects.Status.IsOk ? "ok" : "aborted";
+    private static string StatusOf(TransactionStatus status) => status.IsOk ? "ok" : "aborted";
 
-    private static uint? AbortedCommand(TransactionEffects? effects) =>
-        effects?.Status is { IsOk: false } aborted ? aborted.CommandIndex : null;
+    private static uint? AbortedCommand(TransactionStatus? status) => status is { IsOk: false } ? status.CommandIndex : null;
 
     private static string Hex(Bytes32 hash) => "0x" + hash;
 

@@ -28,7 +28,6 @@ internal sealed class DashboardHost(IServiceProvider services, DashboardParts pa
 {
     private const long MaxBodySize = 1 << 20;
 
-    private readonly ListenerTls? _tls = services.GetService<ListenerTls>();
     private WebApplication? _application;
     private Task<WebApplication>? _prepared;
 
@@ -40,6 +39,9 @@ internal sealed class DashboardHost(IServiceProvider services, DashboardParts pa
 
     /// <summary>The listener whose buckets the dashboard shows, if it is not among the process's services.</summary>
     internal S3Host? S3 { get; init; }
+
+    /// <summary>The TLS settings, or null for cleartext.</summary>
+    internal ListenerTls? Tls { get; init; } = services.GetService<ListenerTls>();
 
     /// <inheritdoc/>
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -55,7 +57,7 @@ internal sealed class DashboardHost(IServiceProvider services, DashboardParts pa
             _application = await ListenAsync(Build(new IPEndPoint(parts.Endpoint.Address, port: 0)), cancellationToken);
         }
 
-        Url = parts.PublicUrl ?? Listeners.UrlOf(parts.Endpoint.Address, new Uri(_application.Urls.Single()).Port, _tls);
+        Url = parts.PublicUrl ?? Listeners.UrlOf(parts.Endpoint.Address, new Uri(_application.Urls.Single()).Port, Tls);
     }
 
     /// <inheritdoc/>
@@ -109,7 +111,7 @@ internal sealed class DashboardHost(IServiceProvider services, DashboardParts pa
             {
                 FindLocal = s3 is null ? null : () => s3.LocalUrl,
                 FindRootKey = s3 is null ? null : ReadRootKey,
-                TrustLocal = _tls is null ? null : InternalTls.Pin(_tls.Internal.Fingerprint.Equals),
+                TrustLocal = Tls is null ? null : InternalTls.Pin(Tls.Internal.Fingerprint.Equals),
             },
             IsDevelopment = services.GetRequiredService<DevelopmentMode>().IsOn,
             DevelopmentAccount = services.GetService<GatewayOptions>()?.Development,
@@ -118,7 +120,7 @@ internal sealed class DashboardHost(IServiceProvider services, DashboardParts pa
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.MaxRequestBodySize = MaxBodySize;
-            kestrel.ListenOnSocket(endpoint, _tls is null ? null : _tls.Use);
+            kestrel.ListenOnSocket(endpoint, Tls is null ? null : Tls.Use);
         });
         WebApplication application = builder.Build();
         services.GetService<TrustedProxies>()?.Use(application);

@@ -78,6 +78,9 @@ internal sealed record DataFolder(string Root)
     /// <summary>The event log, which the replica writes and trims. It exists once a server has run here.</summary>
     public string Events => Path.Combine(Ledger, "events");
 
+    /// <summary>The outcomes of transactions and proposals. They are written, trimmed and deleted with the events.</summary>
+    public string Receipts => Path.Combine(Events, "receipts");
+
     /// <summary>The ledger's snapshots. The replica writes and prunes them, and a start removes those of lost blocks.</summary>
     public string Snapshots => Path.Combine(Ledger, "snapshots");
 

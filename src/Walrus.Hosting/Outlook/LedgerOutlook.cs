@@ -68,7 +68,7 @@ internal sealed class LedgerOutlook(LedgerReplica replica, ProcessIdentity ident
     {
         ulong balance = machine.FindAccount(account)?.Balance ?? 0;
         bool isEmpty = balance < (UInt128)machine.Prices.Storage + machine.Prices.Write;
-        return new(OutlookKind.Account, "gateway", "The gateway's account", $"{HumanText.RoundWal(balance)} left.")
+        return new(OutlookKind.Account, "gateway", "The gateway's account", $"{HumanText.Wal(balance)} left.")
         {
             Left = balance,
             Account = account,

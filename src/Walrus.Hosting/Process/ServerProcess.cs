@@ -53,6 +53,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     private string? _stateObstacle;
     private volatile RecoveryRestartException? _restart;
     private ILedgerEventLog _events = new MemoryEventLog();
+    private ILedgerEventLog _receipts = new MemoryEventLog();
 
     private ServerProcess(ServerOptions options, KeyRing keys, ILedgerJournal journal, Genesis? given)
     {
@@ -149,6 +150,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         _state?.Dispose();
         await _checkpoints.DisposeAsync();
         await _events.DisposeAsync();
+        await _receipts.DisposeAsync();
         await _journal.DisposeAsync();
         await Task.WhenAll(_inUseMarks.Select(static mark => mark.DisposeAsync().AsTask()));
         _follower?.Dispose();
@@ -247,11 +249,13 @@ internal sealed class ServerProcess : IAsyncDisposable
     {
         (_state, _stateObstacle) = StateFolder.TryOpen(data);
         _events = new LocalEventLog(data.Events, NetworkId.Of(genesis).Bytes) { MaxBytes = _options.EventLogSize ?? long.MaxValue };
+        _receipts = new LocalEventLog(data.Receipts, NetworkId.Of(genesis).Bytes) { TrimmedWith = _events };
     }
 
     /// <summary>Adds the parts that depend on the server's options and folders.</summary>
     private ActorParts PlanActors(ActorParts common, bool hasNodes) => common with
     {
+        Receipts = _receipts,
         State = _state,
         StateObstacle = _stateObstacle,
         JournalScrubBookmark = LedgerData is null

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Globalization;
 using Microsoft.Extensions.Hosting;
 using Walrus.Client.Health;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
 using Walrus.Ledger.Errors;
@@ -38,7 +38,7 @@ internal sealed class FeeLimit(SpendingDependencies parts, LedgerReplica replica
     public TimeSpan Period => TimeSpan.FromSeconds(5);
 
     public string? Progress => Budget.FullAt > _time.GetUtcNow()
-        ? string.Create(CultureInfo.InvariantCulture, $"{(double)Budget.Available / SpendingDependencies.Wal:N2} WAL available")
+        ? $"{HumanText.Wal(Budget.Available)} available"
         : null;
 
     /// <summary>

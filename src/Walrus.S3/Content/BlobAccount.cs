@@ -1,5 +1,6 @@
 using System.Threading.RateLimiting;
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Blobs.Renewing;
 using Walrus.Ledger.Accounting;
@@ -161,7 +162,8 @@ internal sealed partial class BlobAccount(
     public async ValueTask RequireFundsAsync(ulong balance, string reason)
     {
         if (!await TopUpAsync(balance))
-            throw S3Exception.QuotaExceeded($"The S3 account has {Balance} FROST but needs {balance}: {reason}. Fund it: {FundingCommand}");
+            throw S3Exception.QuotaExceeded(
+                $"The S3 account has {HumanText.Wal(Balance)} but needs {HumanText.Wal(balance)}: {reason}. Fund it: {FundingCommand}");
     }
 
     /// <summary>Returns whether the account has this balance. The sponsor or the treasury tops it up first, if there is one.</summary>

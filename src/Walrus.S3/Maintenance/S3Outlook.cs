@@ -22,7 +22,7 @@ internal sealed class S3Outlook(BlobAccount account, AccountRefill refill) : IOu
         double perDay = account.CostPerEpoch(usage.Units) / account.EpochDuration.TotalDays;
         bool isRefilled = account.SponsorBalance > 0 || refill.RunsOut(balance: 0, frostPerDay: 1) is null;
         string cost = $"Its objects cost {HumanText.RoundWal(perDay)} a day.";
-        string state = $"{HumanText.RoundWal(balance)} left. {cost} {refill.Obstacle}".TrimEnd();
+        string state = $"{HumanText.Wal(balance)} left. {cost} {refill.Obstacle}".TrimEnd();
         return new OutlookEntry(OutlookKind.Account, "s3", "S3's account", state)
         {
             RunsOut = refill.RunsOut(balance + account.SponsorBalance, perDay),

@@ -41,6 +41,9 @@ internal sealed class LocalEventLog : ILedgerEventLog
     /// <summary>The approximate maximum size of the log. The oldest segments are deleted, but never the last two.</summary>
     internal long MaxBytes { get; init; } = long.MaxValue;
 
+    /// <summary>Another log of the same ledger. Segments are deleted once that log has none of their blocks.</summary>
+    internal ILedgerEventLog? TrimmedWith { get; init; }
+
     /// <inheritdoc/>
     public EventLogStart Start => _extent.Start;
 
@@ -190,7 +193,8 @@ internal sealed class LocalEventLog : ILedgerEventLog
 
     private void DropOldest()
     {
-        while (_extent.Segments.Count > Math.Max(2, MaxBytes / _segmentBytes))
+        while (_extent.Segments is [_, var second, _, ..] all
+            && (all.Count > MaxBytes / _segmentBytes || second.Start.Height <= TrimmedWith?.Start.Height))
         {
             IReadOnlyList<EventSegment> segments = _extent.Segments;
             _extent = _extent with { Segments = [.. segments.Skip(1)], Start = segments[1].Start };

@@ -1,5 +1,8 @@
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Transactions;
 using Walrus.Network.Support.Server;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Replica;
@@ -30,6 +33,27 @@ public sealed class LedgerFolderTests
         Assert.Equal(new byte[500], await new WalrusTestClient(again.Gateway).ReadAsync(id));
         Assert.Equal(losesStore, again.Log.Any(static line => line.Contains("Rebuilding", StringComparison.Ordinal)));
         await again.StopAsync();
+    }
+
+    [Fact]
+    public async Task The_outcome_of_an_expired_transaction_survives_a_restart()
+    {
+        using TemporaryFolder data = new();
+        ServerPorts ports = ServerPorts.Find();
+        await using (HostedServer first = await HostedServer.StartAsync(ports, data.Path, SmallNetwork))
+        {
+            await DevelopmentControls.AdvanceAsync(first.Gateway, epochs: 3);
+            await first.StopAsync();
+        }
+
+        await using HostedServer again = await HostedServer.StartAsync(ports, data.Path);
+        LedgerArchive archive = again.Services.GetRequiredService<LedgerArchive>();
+        Block oldest = (await archive.ReadAsync(1, 20, TestContext.Current.CancellationToken))!
+            .First(static block => !block.Transactions.IsEmpty);
+        TransactionDigest digest = oldest.Transactions[0].Digest;
+        Assert.Null(again.Services.GetRequiredService<LedgerReplica>().Read(machine => machine.FindEffects(digest)));
+        string found = await again.Gateway.GetStringAsync(new Uri($"/v1/ledger/transactions/{digest}", UriKind.Relative));
+        Assert.Equal(oldest.Header.Height, JsonElement.Parse(found).GetProperty("receipt").GetProperty("height").GetUInt64());
     }
 
     [Fact]

@@ -22,9 +22,22 @@ public sealed class LedgerTests(Browser browser, Network network)
         await page.GetByRole(AriaRole.Button, new() { Name = "Show state" }).ClickAsync();
         await Expect(page.GetByRole(AriaRole.Row, new() { NameRegex = new("^Supply") })).ToBeVisibleAsync(new() { Timeout = 30_000 });
 
-        await page.GetByLabel("Search", new() { Exact = true }).FillAsync("1");
+        await page.GetByLabel("Search", new() { Exact = true }).FillAsync("block 1");
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator("h1")).ToHaveTextAsync("Block 1");
+        Assert.Empty(window.Complaints);
+    }
+
+    [Fact]
+    public async Task A_malformed_query_gets_a_message_and_a_way_on()
+    {
+        await using Window window = await browser.OpenAsync(network.Dashboard);
+        await window.GoAsync("/blobs?before=abc");
+        await Expect(window.Page.Locator("main")).ToContainTextAsync("The value of “before” in this address must be a whole number.");
+        await window.Page.GetByRole(AriaRole.Link, new() { Name = "Open the page without it." }).ClickAsync();
+        await Expect(window.Page.Locator("h1")).ToHaveTextAsync("Blobs");
+        await window.Page.GoBackAsync();
+        await Expect(window.Page.Locator("h1")).ToHaveTextAsync("Invalid address");
         Assert.Empty(window.Complaints);
     }
 

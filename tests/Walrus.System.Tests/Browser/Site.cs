@@ -26,7 +26,7 @@ internal static class Site
             ("challenges", "/challenges"), ("challenge", $"/challenges/{epoch - 1}"),
             ("ledger", "/ledger"), ("block", $"/ledger/blocks/{info.HeadHeight - 3}"), ("no-block", "/ledger/blocks/99999999"),
             ("transaction", $"/ledger/transactions/{transaction}"), ("account", $"/ledger/accounts/{account}"),
-            ("incidents", "/incidents"), ("consensus", "/consensus"),
+            ("search", "/search?q=nothing"), ("incidents", "/incidents"), ("consensus", "/consensus"),
             ("economy", "/economy"), ("wallet", "/wallet"), ("development", "/development"), ("nowhere", "/some/where"),
         ];
     }

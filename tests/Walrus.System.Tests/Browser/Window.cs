@@ -119,6 +119,9 @@ public sealed class Window : IAsyncDisposable
         await Page.WaitForSelectorAsync(Live);
     }
 
+    /// <summary>Opens another tab, which shares this one's storage. Disposing either closes both.</summary>
+    public async Task<Window> OpenTabAsync() => new(_context, await _context.NewPageAsync(), forgivesNetwork: false);
+
     /// <summary>Waits until the page shows the given block or a later one.</summary>
     public Task WaitForBlockAsync(ulong height) => Page.WaitForFunctionAsync(
         "height => Number(document.querySelector('footer')?.textContent.match(/block ([\\d,]+)/)?.[1].replaceAll(',', '')) >= height",

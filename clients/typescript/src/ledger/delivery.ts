@@ -5,7 +5,7 @@ import type { Gateway } from '../gateway/gateway.ts';
 import { sleep } from '../gateway/retries.ts';
 import type { Signer, WalrusClientOptions } from '../options.ts';
 import type { Calendar } from './calendar.ts';
-import { reserveOf } from './holders.ts';
+import { requireReserve } from './holders.ts';
 import { addressOf } from './ids.ts';
 import { findAccount, getInfo } from './queries.ts';
 import { addSalt } from './salt.ts';
@@ -40,7 +40,7 @@ export async function signAndSend(
       throw new WalrusError('Refused', `Account ${sender} has no WAL. ${advice}`, { reason: 'EInsufficientBalance' });
     }
     // This balance belongs to the nonce, so no other transaction of the account can come in between.
-    requireReserve(account.balance, transaction.staked, reserveOf(fees));
+    requireReserve(account.balance, transaction.staked, fees);
     const header = { networkId, sender, nonce: account.nonce, expiryEpoch: calendar.epoch + 1, maxFee: options.maxFee };
     const signed = await transaction.sign(addSalt(header, fees?.defaultMaxFee), signer);
     try {
@@ -53,12 +53,6 @@ export async function signAndSend(
     // The pause is random, so that the losers do not meet again.
     await sleep(Math.random() * Math.min(20 << attempt, 500), signal);
   }
-}
-
-function requireReserve(balance: bigint, staked: bigint, reserve: bigint): void {
-  if (staked === 0n || staked + reserve <= balance) return;
-  const message = `The account has ${balance} FROST, and must keep ${reserve} FROST to be able to withdraw its stakes.`;
-  throw new WalrusError('Refused', message, { reason: 'EInsufficientBalance' });
 }
 
 /** Retries repeat the same bytes, which the ledger applies once. */

@@ -3,6 +3,7 @@
 import * as json from '../encoding/json.ts';
 import { WalrusError } from '../errors.ts';
 import type { Gateway } from '../gateway/gateway.ts';
+import { FROST_PER_WAL, formatWal } from './amounts.ts';
 
 /** WAL that an account has staked with a storage node. Amounts are in FROST. */
 export interface WalrusStake {
@@ -33,8 +34,6 @@ export interface WalrusProposal {
   /** Whether it would pass if the epoch ended now. */
   readonly isPassing: boolean;
 }
-
-export const FROST_PER_WAL = 1_000_000_000n;
 
 const stake = json.record({
   id: json.objectId,
@@ -71,11 +70,6 @@ export async function getStakes(gateway: Gateway, owner: string, minHeight: numb
   return all;
 }
 
-/** @internal */
-export function mayVoteOn({ canVote, votes }: ReportedStake, proposal: string): boolean {
-  return canVote && votes.every((vote) => vote.proposal !== proposal);
-}
-
 const proposals = json.record({
   proposals: json.list(json.record({ id: json.objectId, title: json.text, details: json.text, isPassing: json.flag })),
 });
@@ -103,10 +97,14 @@ export async function getWarnings(gateway: Gateway, node: string, signal?: Abort
 }
 
 /**
- * What an account keeps when it stakes. Without WAL it could send no transaction, so this pays for the stake, a request and a withdrawal,
- * each of which costs less than a store.
+ * Throws if a stake would take what an account must keep. Without WAL it could send no transaction, so it keeps the fees of the stake, a
+ * request and a withdrawal, each of which costs less than a store.
  * @internal
  */
-export function reserveOf(fees: { readonly storeFee: bigint } | undefined): bigint {
-  return FROST_PER_WAL / 1000n + 3n * (fees?.storeFee ?? 0n);
+export function requireReserve(balance: bigint, staked: bigint, fees: { readonly storeFee: bigint } | undefined): void {
+  const reserve = FROST_PER_WAL / 1000n + 3n * (fees?.storeFee ?? 0n);
+  if (staked === 0n || staked + reserve <= balance) return;
+  const most = formatWal(balance > reserve ? balance - reserve : 0n);
+  const message = `The account must keep ${formatWal(reserve)} to be able to withdraw its stakes. You can stake at most ${most}.`;
+  throw new WalrusError('Refused', message, { reason: 'EInsufficientBalance' });
 }

@@ -18,7 +18,7 @@ const infoFields = json.record({
   maxEpochsAhead: json.count,
   nShards: json.count,
   prices: json.record({ storagePricePerUnit: json.amount, readPricePerMib: json.optional(json.amount) }),
-  head: json.record({ time: json.time }),
+  head: json.record({ time: json.time, height: json.optional(json.count) }),
   fees: json.optional(json.record({ storeFee: json.amount, defaultMaxFee: json.amount })),
 });
 

@@ -1,10 +1,9 @@
-import { batches } from '../arrays.ts';
 import { WalrusError } from '../errors.ts';
 import type { Signer } from '../options.ts';
 import type { LedgerConnection } from './delivery.ts';
 import { addressOf } from './ids.ts';
 import { findAccount } from './queries.ts';
-import { MAX_COMMANDS, Transaction } from './transaction.ts';
+import { divideAmongTransactions, Transaction } from './transaction.ts';
 
 // Clients that share a signer take turns, because each transaction needs the next nonce.
 const turns = new WeakMap<Signer, Promise<unknown>>();
@@ -49,10 +48,17 @@ export class Sender {
     add: (transaction: Transaction, item: T) => void,
     signal: AbortSignal | undefined,
   ): Promise<void> {
-    // One command is left for the salt.
-    for (const [index, batch] of batches(items, Math.floor((MAX_COMMANDS - 1) / commandsEach)).entries()) {
+    const transactions = divideAmongTransactions(items, commandsEach).map((batch) => {
       const transaction = new Transaction();
       for (const item of batch) add(transaction, item);
+      return transaction;
+    });
+    await this.submitAll(transactions, signal);
+  }
+
+  /** Submits transactions in order, until one fails. */
+  async submitAll(transactions: readonly Transaction[], signal: AbortSignal | undefined): Promise<void> {
+    for (const [index, transaction] of transactions.entries()) {
       try {
         await this.submit(transaction, signal);
       } catch (error) {

@@ -1,10 +1,11 @@
+import { batches } from '../arrays.ts';
 import { BcsWriter } from '../encoding/bcs-writer.ts';
 import { type Bytes, utf8 } from '../encoding/bytes.ts';
 import { ledgerHash } from '../encoding/hashes.ts';
 import type { Signer } from '../options.ts';
 import { ED25519, RS2 } from './ids.ts';
 
-export const MAX_COMMANDS = 64;
+const MAX_COMMANDS = 64;
 
 /** The id of an object that exists, or the number of one that this transaction creates. */
 export type ObjectArgument = string | number;
@@ -16,6 +17,11 @@ export interface TransactionHeader {
   readonly expiryEpoch: number;
   readonly maxFee?: bigint | undefined;
   readonly salt?: Uint8Array;
+}
+
+/** Divides items among as few transactions as possible. An item adds at most `commandsEach`, and one command is left for the salt. */
+export function divideAmongTransactions<T>(items: readonly T[], commandsEach: number): T[][] {
+  return batches(items, Math.floor((MAX_COMMANDS - 1) / commandsEach));
 }
 
 /** Collects commands that take effect together or not at all (ledger format 2 and 8). Those that create an object return its number. */

@@ -102,7 +102,7 @@ function transactionTests(server: TestServer): void {
 function checkTests(server: TestServer): void {
   test('a stake leaves enough to withdraw it', async () => {
     const { account } = await server.owner();
-    await failure(account.stake('node-1', 1000n * WAL), 'Refused', /must keep 1000000 FROST/);
+    await failure(account.stake('node-1', 1000n * WAL), 'Refused', /must keep 1,000,000 FROST/);
     await assert.rejects(quoteStake(server, account.address, '1000'), /You can stake at most 999.999 WAL/);
     await account.withdraw(await account.stake('node-1', 1000n * WAL - WAL / 1000n));
     assert.equal(await account.getBalance(), 1000n * WAL);
@@ -116,7 +116,7 @@ function checkTests(server: TestServer): void {
       return fetch(url, request);
     };
     const { account } = server.client({ account: key, fetch: overtaken, trustGateway: true });
-    await failure(account.stake('node-1', 500n * WAL), 'Refused', /must keep 1000000 FROST/);
+    await failure(account.stake('node-1', 500n * WAL), 'Refused', /must keep 1,000,000 FROST/);
     assert.equal(await account.getBalance(), 500n * WAL);
   });
 

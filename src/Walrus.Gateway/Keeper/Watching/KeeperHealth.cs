@@ -1,5 +1,6 @@
 using System.Numerics;
 using Walrus.Client.Health;
+using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Evm;
 using Walrus.Evm.Chains;
@@ -54,7 +55,8 @@ internal sealed class KeeperHealth(
         BigInteger needed = orders.Select(static plan => plan.Job).Concat(endowments.Select(static plan => plan.Job))
             .Select(static job => job?.Cost ?? 0).Append(market.CostOfStoring(market.SizeOf(0), 1, market.Keeping.MaxEpochsAhead)).Max();
         registry.Report(Problems.KeeperWalLow, settings.Prices.Tokens.Length > 0 && market.Funds < needed
-            ? $"The account {gateway.Account.Address} has {market.Funds} FROST, and the keeper needs {needed}. Send WAL to it."
+            ? $"The account {gateway.Account.Address} has {HumanText.Wal(market.Funds)}, and the keeper needs "
+                + $"{HumanText.Wal(ulong.CreateSaturating(needed))}. Send WAL to it."
             : null);
         registry.Report(Problems.KeeperGasLow, view.Balance < GasReserve * market.GasCost
             ? $"The account {settings.Key.Address} has {view.Balance} wei, which pays for under {GasReserve} transactions. Fund it."

@@ -32,7 +32,7 @@ internal sealed class KeeperOutlook(KeeperSettings settings, KeeperHealth health
     }
 
     private OutlookEntry DescribeWal(EndowmentReport[] stored, Market market) =>
-        new(OutlookKind.Account, "keeper", "The keeper's account", $"{HumanText.RoundWal(market.Funds)} left.")
+        new(OutlookKind.Account, "keeper", "The keeper's account", $"{HumanText.Wal(market.Funds)} left.")
         {
             RunsOut = FindShortfall(stored, market),
             Consequence = "The keeper then stops storing orders and renewing endowments.",

@@ -1,6 +1,7 @@
 using System.Numerics;
 using Microsoft.Extensions.Hosting;
 using Orleans.Placement;
+using Walrus.Client.Text;
 using Walrus.Evm;
 using Walrus.Evm.Abi;
 using Walrus.Evm.Chains;
@@ -194,7 +195,8 @@ internal sealed class KeeperGrain(
     private async Task<byte[]> ProveAsync(BlobTree tree, Job job, Market market, CancellationToken cancellationToken)
     {
         if (job.Cost > market.Funds)
-            throw new ChainException($"It needs {job.Cost} FROST, and the keeper has {market.Funds}.");
+            throw new ChainException(
+                $"It needs {HumanText.Wal(ulong.CreateSaturating(job.Cost))}, and the keeper has {HumanText.Wal(market.Funds)}.");
         if (job.Cost > 0 && market.Chain.GasPrice > settings.Sending.MaxFee)
             throw new ChainException($"Gas costs {GasBid.InGwei(market.Chain.GasPrice)}, which is above --evm-max-fee.");
         await blobs.ExtendAsync(tree.Blobs, job.End, cancellationToken);

@@ -8,10 +8,11 @@ using Walrus.Storage.Events;
 namespace Walrus.Runtime.Replication.History;
 
 /// <summary>
-/// Appends each block's events to the event log, so that they remain available after the state machine discards them. If the log fails, the
-/// ledger continues without it, and the next startup restarts the log where its snapshot ends. Callers must hold the replica's writer lock.
+/// Appends each block's events and receipts to their logs, so that they remain available after the state machine discards them. If a log
+/// fails, the ledger continues without both, and the next startup restarts them where its snapshot ends. Callers must hold the replica's
+/// writer lock.
 /// </summary>
-internal sealed partial class EventLogWriter(ILedgerEventLog log, ILogger logger)
+internal sealed partial class EventLogWriter(ILedgerEventLog log, ReceiptLog receipts, ILogger logger)
 {
     private const int RunBytes = 256 << 10;
 
@@ -32,10 +33,15 @@ internal sealed partial class EventLogWriter(ILedgerEventLog log, ILogger logger
         try
         {
             if (!_started)
+            {
                 await log.GoOnFromAsync(StartOf(machine));
+                await receipts.GoOnFromAsync(StartOf(machine).Height);
+            }
+
             _started = true;
             if (machine.NextEventPosition > log.Next)
                 await log.AppendAsync(RunsOf(machine.Events(log.Next, int.MaxValue)));
+            await receipts.FollowAsync(machine);
         }
         catch (Exception ex) when (IsOfStorage(ex))
         {
@@ -51,6 +57,7 @@ internal sealed partial class EventLogWriter(ILedgerEventLog log, ILogger logger
         try
         {
             await log.FlushAsync();
+            await receipts.FlushAsync();
         }
         catch (Exception ex) when (IsOfStorage(ex))
         {
@@ -87,6 +94,7 @@ internal sealed partial class EventLogWriter(ILedgerEventLog log, ILogger logger
     private void Fail(Exception failure)
     {
         _failure = failure.Message;
+        receipts.End(failure);
         Log.NotKept(logger, log.Next, failure);
     }
 

@@ -65,10 +65,11 @@ internal sealed partial class LedgerReplica : BackgroundService
     /// <param name="events">The log for events that are no longer in memory, or null to discard them.</param>
     /// <param name="logger">Logs snapshots and events that cannot be used or written.</param>
     /// <param name="meters">Creates the meter for block durations, or null to disable metrics.</param>
+    /// <param name="receipts">The log of outcomes, which is written together with <paramref name="events"/>.</param>
     public LedgerReplica(
         ILedgerJournal journal, LedgerFounding founding, NetworkClock clock,
         ILedgerSnapshots? snapshots = null, LedgerSnapshotOptions? options = null, ICheckpointStore? checkpoints = null,
-        ILedgerEventLog? events = null, ILogger<LedgerReplica>? logger = null, IMeterFactory? meters = null)
+        ILedgerEventLog? events = null, ILogger<LedgerReplica>? logger = null, IMeterFactory? meters = null, ReceiptLog? receipts = null)
     {
         logger ??= NullLogger<LedgerReplica>.Instance;
         (_journal, _time, _clock) = (journal, clock.Underlying, clock);
@@ -78,7 +79,7 @@ internal sealed partial class LedgerReplica : BackgroundService
         Answering = new LedgerCondition("The ledger", troubles);
         Copying = new LedgerCondition("This process's journal", troubles);
         Blocks = meters is null ? null : new BlockMetrics(meters);
-        _events = events is null ? null : new EventLogWriter(events, logger);
+        _events = events is null ? null : new EventLogWriter(events, receipts ?? new ReceiptLog(new MemoryEventLog()), logger);
         _founding = founding;
         _progress = new StartProgress(logger, _time);
         if (snapshots is not null)

@@ -65,7 +65,7 @@ public sealed class NodeLifeTests(LiveNetwork network) : IDisposable
             "node-admin", "set-commission-authorized", "--node-id", node, "--address", address, "--wallet", wallet, "--json")).Json();
         Assert.Equal(address, passed.GetProperty("address").GetString());
         Assert.Equal(
-            "Collected: 0 FROST",
+            "Collected: 0 WAL",
             (await network.RunAsync("node-admin", "collect-commission", "--node-id", node, "--wallet", other)).Out.Trim());
 
         (await network.RunAsync("node-admin", "set-governance-authorized", "--node-id", node, "--address", address, "--wallet", wallet))

@@ -25,7 +25,7 @@ public sealed class HumanTextTests
 
     [Theory]
     [InlineData(2100, "2,100 FROST")]
-    [InlineData(ulong.MaxValue, "18446744073.709551615 WAL")]
+    [InlineData(ulong.MaxValue, "18,446,744,073.709551615 WAL")]
     [InlineData(1_500_000_000, "1.5 WAL")]
     public void Small_amounts_are_shown_in_FROST(ulong frost, string text) => Assert.Equal(text, HumanText.Wal(frost));
 

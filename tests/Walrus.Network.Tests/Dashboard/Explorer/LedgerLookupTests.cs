@@ -15,8 +15,6 @@ public sealed class LedgerLookupTests
     {
         BlobObject blob = _ledger.Register(_ledger.Developer, root: 1);
         TransactionDigest digest = _ledger.Blocks[^1].Transactions[0].Digest;
-        Assert.Equal("ledger/blocks/12", Find(" 12 "));
-        Assert.Equal($"nodes/{_ledger.IdOf(2)}", Find("Node-2"));
         Assert.Equal($"nodes/{_ledger.IdOf(2)}", Find(_ledger.IdOf(2).ToString()));
         Assert.Equal($"blobs/{blob.BlobId}", Find(blob.Id.ToString()));
         Assert.Equal($"blobs/{blob.BlobId}", Find(blob.BlobId.ToString()));
@@ -28,6 +26,7 @@ public sealed class LedgerLookupTests
     [InlineData("")]
     [InlineData("-1")]
     [InlineData("<script>")]
+    [InlineData("0x7777777777777777777777777777777777777777777777777777777777777777")]
     public void Other_search_terms_return_null(string text) => Assert.Null(Find(text));
 
     private string? Find(string text) => LedgerLookup.Find(_ledger.Machine, text);

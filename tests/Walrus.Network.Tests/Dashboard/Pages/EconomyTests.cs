@@ -21,7 +21,7 @@ public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
     {
         IRenderedComponent<Economy> page = await ShowAsync<Economy>();
         Assert.Contains(" FROST", page.FindAll(".figures b small").Select(static unit => unit.TextContent));
-        Assert.DoesNotContain("0.000", page.Find(".figures").TextContent, StringComparison.Ordinal);
+        Assert.DoesNotContain(page.FindAll(".figures b"), static amount => amount.TextContent.StartsWith("0.00", StringComparison.Ordinal));
         Assert.Equal(
             ["Storage (FROST)", "Write (FROST)", "Read (FROST)"],
             page.FindAll("[aria-labelledby=prices] thead th").Skip(2).Take(3).Select(static heading => heading.TextContent));
@@ -32,9 +32,13 @@ public sealed class EconomyTests(LiveNetwork live) : PageContext(live)
     {
         IRenderedComponent<Economy> page = await ShowAsync<Economy>();
         Assert.Contains("Active from", page.Find("[aria-labelledby=calculator] .facts").TextContent, StringComparison.Ordinal);
-        await page.Find("input[type=number]").InputAsync("0.5");
+        await page.Find("input[inputmode=decimal]").InputAsync("0.5");
         Assert.Contains("at least 1 WAL", page.Find("[aria-labelledby=calculator] .state").TextContent, StringComparison.Ordinal);
-        await page.Find("input[type=number]").InputAsync("lots");
+        await page.Find("input[inputmode=decimal]").InputAsync("lots");
         Assert.Contains("Enter an amount", page.Find("[aria-labelledby=calculator] .state").TextContent, StringComparison.Ordinal);
+        await page.Find("input[inputmode=decimal]").InputAsync("18400000000");
+        Assert.Contains("too large", page.Find("[aria-labelledby=calculator] .state").TextContent, StringComparison.Ordinal);
+        await page.Find("input[inputmode=decimal]").InputAsync("1,000");
+        Assert.Contains("Active from", page.Find("[aria-labelledby=calculator] .facts").TextContent, StringComparison.Ordinal);
     }
 }

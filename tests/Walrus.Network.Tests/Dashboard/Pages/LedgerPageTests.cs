@@ -4,8 +4,8 @@ using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Dashboard.Explorer;
 using Walrus.Dashboard.Pages;
-using Walrus.Dashboard.Parts;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
@@ -102,22 +102,29 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
-    public async Task Known_accounts_can_be_searched_for_by_name()
+    public async Task An_address_that_has_nothing_is_not_shown_as_an_account()
+    {
+        string cut = $"{Live.Network.Holder.Address}"[..^1];
+        IRenderedComponent<AccountPage> page = await ShowAsync<AccountPage>(parameters => parameters.Add(static page => page.Id, cut));
+        Assert.Contains("has 64 digits after 0x, and this has 63.", page.Find(".empty").TextContent, StringComparison.Ordinal);
+        Assert.Empty(page.FindAll(".figures"));
+    }
+
+    [Fact]
+    public async Task Known_accounts_nodes_blocks_and_epochs_are_found_by_their_names()
     {
         IRenderedComponent<LedgerPage> page = await ShowAsync<LedgerPage>();
-        IRenderedComponent<LedgerSearch> search = await ShowAsync<LedgerSearch>();
-        NavigationManager navigation = Services.GetRequiredService<NavigationManager>();
         foreach (string name in (string[])["Gateway", "Treasury"])
-            Assert.Equal(name, page.Find($".accounts th a[href='{await SearchAsync(name)}']").TextContent);
-        Assert.Equal("ledger/blocks/1", await SearchAsync(" 1 "));
-        Assert.Equal("blobs?find=a%26b.txt", await SearchAsync("a&b.txt"));
+            Assert.Equal(name, page.Find($".accounts th a[href='{await SearchAsync(name.ToLowerInvariant())}']").TextContent);
+        Assert.Equal($"nodes/{Live.Network.Nodes[2].Id}", await SearchAsync("Node-2"));
+        Assert.Equal("ledger/blocks/1", await SearchAsync("Block 1"));
+        Assert.Equal("ledger/blocks/1", await SearchAsync("0,001"));
+        Assert.Equal("epochs/1", await SearchAsync("epoch 1"));
+        Assert.Null(await SearchAsync("block 99,999,999"));
 
-        async Task<string> SearchAsync(string text)
-        {
-            await search.Find("input").InputAsync(text.ToLowerInvariant());
-            await search.Find("form").SubmitAsync(EventArgs.Empty);
-            return navigation.ToBaseRelativePath(navigation.Uri);
-        }
+        async Task<string?> SearchAsync(string text) =>
+            (await Services.GetRequiredService<NetworkSearch>().FindAsync(text, before: null, (await LookAsync()).Moment, default))
+            .Hits.SingleOrDefault()?.Link;
     }
 
     /// <summary>Returns the first block that contains a command of this type.</summary>

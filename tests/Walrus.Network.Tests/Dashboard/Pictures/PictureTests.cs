@@ -109,7 +109,7 @@ public sealed class PictureTests : BunitContext
     public void Amounts_show_their_unit_in_a_smaller_font()
     {
         Assert.Equal(
-            "<b>1,500<small> WAL</small></b>",
+            "<b>1,500<wbr><small> WAL</small></b>",
             Render<Amount>(parameters => parameters.Add(static amount => amount.Text, "1,500 WAL")).Markup.Trim());
         Assert.Equal("<b>0/s</b>", Render<Amount>(parameters => parameters.Add(static amount => amount.Text, "0/s")).Markup.Trim());
     }

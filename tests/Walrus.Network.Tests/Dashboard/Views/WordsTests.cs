@@ -17,9 +17,10 @@ public sealed class WordsTests
     [InlineData(1UL, "1 FROST")]
     [InlineData(9_999_999UL, "9,999,999 FROST")]
     [InlineData(10_000_000UL, "0.01 WAL")]
-    [InlineData(1_500_000_000UL, "1.5 WAL")]
+    [InlineData(99_960_000_000UL, "99.96 WAL")]
+    [InlineData(150_750_000_000UL, "150.75 WAL")]
     [InlineData(5_000_000_000_000_000_000UL, "5,000,000,000 WAL")]
-    public void Amounts_have_the_unit_that_the_command_uses(ulong frost, string text) => Assert.Equal(text, Words.Wal(frost));
+    public void Amounts_are_exact_and_have_the_commands_unit(ulong frost, string text) => Assert.Equal(text, Words.Wal(frost));
 
     [Theory]
     [InlineData(-5, "0 s")]

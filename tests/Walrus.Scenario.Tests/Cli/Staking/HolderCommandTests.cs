@@ -31,7 +31,7 @@ public sealed class HolderCommandTests : IAsyncLifetime
     public async Task A_holder_earns_leaves_a_cheat_and_stops_a_proposal()
     {
         await _live.Walrus.StoreAsync("Only a network that stores something pays."u8.ToArray(), new() { Epochs = 20 });
-        await ReadAsync("get-wal", "--amount", "1000");
+        await ReadAsync("get-wal", "--amount", "1,000");
         Assert.Matches("30 WAL +epoch 2 +node-4", await ReadAsync("stake", "--node", "node-1", "node-4", "--amounts", "120", "30"));
         await _live.Clock.AdvanceEpochsAsync(1);
         await Until(
@@ -62,6 +62,9 @@ public sealed class HolderCommandTests : IAsyncLifetime
         await _live.Clock.AdvanceEpochsAsync(1);
         Assert.Empty(_live.Ledger.Read(static machine => machine.ScheduledChanges));
         (await RunAsync("vote", proposal, "--for")).AssertFails(1, "This proposal is not open.");
+        Assert.Matches(
+            "(?s)^Rejected: Maximum samples per challenge: 512.*21 of 21 for.*you voted +against it with 150 WAL.*No proposal is open",
+            await ReadAsync("vote"));
     }
 
     [Fact]
@@ -73,6 +76,8 @@ public sealed class HolderCommandTests : IAsyncLifetime
         (await RunAsync("vote", proposal, "--for")).AssertFails(1, "no stake that is active in this epoch");
         (await RunAsync("stake", "--node", "nobody")).AssertFails(1, "There is no storage node 'nobody'.");
         (await RunAsync("stake", "--node", "0xnothex")).AssertFails(2, "a node's name, or an object id");
+        (await RunAsync("stake", "--node", "node-1", "--amount", "1,5")).AssertFails(2, "an amount of WAL above 0");
+        (await RunAsync("stake", "--node", "node-1", "node-2", "--amounts", "1,200")).AssertFails(2, "with spaces");
         (await RunAsync("fund-subsidy", "--amount", "1", "--epochs", "54")).AssertFails(1, "at most 53 epochs");
         (await RunAsync("node", "set-commission", "node-1", "5")).AssertFails(1, "The key of node-1's account is not at hand.");
         (await RunAsync("node", "set-commission", "node-1", "100.5")).AssertFails(2, "a percentage from 0 to 100");

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Commands;
+using Walrus.Ledger.Transactions;
 using Walrus.Network.Support.Gateway.LedgerApi;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Scenario.Tests.Gateway.Payments;
@@ -25,6 +26,7 @@ public sealed partial class DocumentedResponsesTests
     {
         LedgerSession session = await LedgerSession.StartAsync(fixture);
         uint ended = session.Replica.Read(static machine => machine.Epoch.Value) - 1;
+        TransactionDigest sent = (await session.Ledger.SubmitAsync(session.Sign(0, new BurnWal(1)), Test)).Digest;
         string[] paths =
         [
             "/v1/ledger/info", $"/v1/ledger/accounts/{session.Account.Address}", $"/v1/ledger/objects/{blob.Object}",
@@ -32,6 +34,7 @@ public sealed partial class DocumentedResponsesTests
             "/v1/ledger/genesis", $"/v1/ledger/handovers/{ended}", $"/v1/ledger/proofs/blobs/{blob.BlobId}", $"/v1/challenges/{ended}",
             "/v1/ledger/nodes", "/v1/network/status", "/v1/network/history", "/v1/ledger/members", "/v1/ledger/blocks?from=1",
             $"/v1/ledger/accounts/{fixture.Network.LedgerGenesis.Nodes[0].Account}/stakes", "/v1/ledger/yields", "/v1/ledger/proposals",
+            $"/v1/ledger/transactions/{sent}",
         ];
         foreach (string path in paths)
         {

@@ -34,6 +34,10 @@ internal sealed class Holder : IAsyncDisposable
 
     public ILocator Notice => Page.Locator(".wallet-notice");
 
+    public ILocator Balance => Page.Locator(".figures > div").First;
+
+    public ILocator Sent => Page.Locator(".wallet-history li");
+
     public string KeyFile => _folder.Of("wallet.key");
 
     public Address Address { get; private set; }
@@ -44,6 +48,9 @@ internal sealed class Holder : IAsyncDisposable
         await holder.Window.GoAsync("/wallet");
         return holder;
     }
+
+    /// <summary>Takes over a window without going to a page.</summary>
+    public static Holder At(Window window) => new(window);
 
     public ILocator Button(string name) => Page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
 
@@ -76,7 +83,7 @@ internal sealed class Holder : IAsyncDisposable
     public async Task GetWalAsync()
     {
         await PressAsync(Button("Get 1,000 WAL for testing"));
-        await Expect(Page.Locator(".figures > div").First).ToContainTextAsync("1,000 WAL");
+        await Expect(Balance).ToContainTextAsync("1,000 WAL");
     }
 
     public async Task AskToStakeAsync(string amount, string node)

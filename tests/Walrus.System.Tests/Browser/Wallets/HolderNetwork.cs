@@ -1,4 +1,11 @@
+using System.Net;
 using Walrus.Core.Identifiers;
+using Walrus.Dashboard;
+using Walrus.Dashboard.SignIn;
+using Walrus.Hosting.Dashboard;
+using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Parts;
+using Walrus.Hosting.Tls;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Governance;
 using Walrus.Ledger.Networks;
@@ -12,6 +19,8 @@ namespace Walrus.System.Tests.Browser.Wallets;
 internal sealed class HolderNetwork(WalrusNetwork network, WalrusAddresses addresses) : IAsyncDisposable
 {
     public const ulong Wal = 1_000_000_000;
+
+    private readonly List<IAsyncDisposable> _listeners = [];
 
     public WalrusNetwork Live => network;
 
@@ -38,6 +47,21 @@ internal sealed class HolderNetwork(WalrusNetwork network, WalrusAddresses addre
         return started;
     }
 
+    /// <summary>Opens another gateway and dashboard on free ports of a loopback address, and returns the dashboard's URL.</summary>
+    public async Task<Uri> ListenAsync(IPAddress loopback, ListenerTls? tls = null, SignInOptions? signIn = null)
+    {
+        IPEndPoint free = new(loopback, port: 0);
+        GatewayHost gateway = new(network.Services(0), new SocketGatewayListener(free) { Tls = tls });
+        _listeners.Add(gateway);
+        await gateway.StartAsync(CancellationToken.None);
+        int port = new Uri(gateway.Application.Urls.Single()).Port;
+        DashboardParts parts = new(free, IsPortGiven: true, port) { Options = new DashboardOptions(port) { SignIn = signIn } };
+        DashboardHost dashboard = new(network.Services(0), parts) { Tls = tls };
+        _listeners.Add(dashboard);
+        await dashboard.StartAsync(CancellationToken.None);
+        return new UriBuilder(tls is null ? "http" : "https", $"{loopback}", dashboard.Url!.Port).Uri;
+    }
+
     /// <summary>Opens a proposal for which every member votes.</summary>
     public async Task ProposeAsync(GovernedParameter parameter, ulong value)
     {
@@ -62,5 +86,10 @@ internal sealed class HolderNetwork(WalrusNetwork network, WalrusAddresses addre
     public T[] Owned<T>(Address holder) where T : LedgerObject =>
         network.Ledger.Read(machine => machine.OwnedObjects(holder).Select(machine.FindObject).OfType<T>().ToArray());
 
-    public ValueTask DisposeAsync() => network.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        foreach (IAsyncDisposable listener in _listeners)
+            await listener.DisposeAsync();
+        await network.DisposeAsync();
+    }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
@@ -31,7 +32,7 @@ public sealed class HolderStoryTests(Browser browser) : IClassFixture<Browser>
         await Expect(holder.Stake(Honest)).ToContainTextAsync("Earnings by epoch");
         await InspectAsync(holder, "account");
         await holder.Window.GoAsync($"/nodes/{network.Live.Nodes[4].Id}");
-        await Expect(holder.Page.Locator("[aria-label=Earnings] > div").Nth(1)).ToContainTextAsync("5.54 WAL");
+        await Expect(holder.Page.Locator("[aria-label=Earnings] > div").Nth(1)).ToContainTextAsync(new Regex(@"5\.5[34]\d{3,} WAL"));
         await InspectAsync(holder, "node");
         Assert.Empty(_findings.Concat(holder.Window.Complaints));
     }
@@ -98,6 +99,7 @@ public sealed class HolderStoryTests(Browser browser) : IClassFixture<Browser>
         await holder.PressAsync(holder.Button($"Withdraw from {Cheat}"));
         await Expect(holder.Dialog).ToContainTextAsync("The wallet receives 30 WAL.");
         await holder.ConfirmAsync("You have withdrawn");
+        await Expect(holder.Page.Locator("[aria-labelledby=stakes]")).ToBeFocusedAsync();
         Assert.Equal(880 * HolderNetwork.Wal, network.BalanceOf(holder.Address));
         await holder.StakeAsync("30", "node-2");
         await network.Live.Clock.AdvanceEpochsAsync(1);
@@ -114,8 +116,14 @@ public sealed class HolderStoryTests(Browser browser) : IClassFixture<Browser>
         await holder.ConfirmAsync("You have voted against with 150 WAL.");
         await Expect(state).ToHaveTextAsync("Not passing yet");
         await Expect(holder.Button("Vote against")).ToHaveCountAsync(0);
+        await Expect(holder.Page.Locator(".proposal")).ToBeFocusedAsync();
         await network.Live.Clock.AdvanceEpochsAsync(1);
         Assert.Empty(network.Live.Ledger.Read(static machine => machine.ScheduledChanges));
+        await Expect(state).ToHaveTextAsync("Rejected");
+        await Expect(holder.Page.Locator(".proposal")).ToContainTextAsync("Maximum samples per challenge: 512");
+        await Expect(holder.Page.Locator(".proposal")).ToContainTextAsync("Nodes, by shards: 100% for, 0% against");
+        await Expect(holder.Page.Locator(".proposal")).ToContainTextAsync("You voted against it with 150 WAL.");
+        await InspectAsync(holder, "rejected");
     }
 
     private async Task InspectAsync(Holder holder, string name)
