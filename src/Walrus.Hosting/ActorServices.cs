@@ -80,6 +80,7 @@ internal static class ActorServices
         services.AddSingleton(parts.Founding);
         services.AddSingleton(parts.Journal);
         services.AddSingleton(parts.Events);
+        services.AddSingleton(new ReceiptLog(parts.Receipts));
         services.AddSingleton(parts.Clock);
         services.AddKeyedSingleton<TimeProvider>(NetworkClock.ServiceKey, parts.Clock);
         services.AddSingleton(new ProcessAccount(parts.Account));
@@ -116,7 +117,7 @@ internal static class ActorServices
         services.AddSingleton(provider => CreateReplica(provider, parts));
         services.AddSingleton(provider =>
             new LedgerWakeUps(provider.GetRequiredService<LedgerReplica>(), parts.WakeUpPause, TimeProvider.System));
-        services.AddSingleton<LedgerHistory>();
+        services.AddSingleton<LedgerHistory>().AddSingleton<ReceiptBook>();
         services.AddSingleton<CommitteeDirectory>();
         services.AddSingleton<ReadingCommittees>();
         services.AddSingleton<LedgerArchive>();

@@ -1,754 +1,790 @@
 // Generated from clients/typescript/wallet. Run `node scripts/wallet.js` in clients/typescript to update it.
-var Ws=Object.defineProperty;var D=(e,t,n)=>()=>{if(n)throw n[0];try{return e&&(t=e(e=0)),t}catch(r){throw n=[r],r}};var Gs=(e,t)=>{for(var n in t)Ws(e,n,{get:t[n],enumerable:!0})};function Ct(e,t){return e instanceof B&&e.code===t}function v(e,t){if(!e)throw new ht(t)}function _t(e,t,n){try{return n()}catch(r){
-throw r instanceof ht?new B(e,`${t} is invalid: ${r.message}.`,{cause:r}):r}}function gt(e,t,n){if(!Number.isSafeInteger(
-t)||t<n)throw new RangeError(`${e} must be a whole number from ${n} up, not ${t}.`)}var B,ht,Mt,Q=D(()=>{"use strict";B=
-class extends Error{name="WalrusError";code;status;reason;retryAfter;mayHavePaid=!1;idempotencyKey;constructor(t,n,r={}){
-super(n,r),this.code=t,this.status=r.status,this.reason=r.reason,this.retryAfter=r.retryAfter}get isTransient(){return this.
-code==="Unavailable"||this.code==="StaleState"}};ht=class extends Error{},Mt=class extends ht{}});function Ut(e){return Vs.test(e)}function Dr(e){return zs.test(e)}function qr(e){if(!Ut(e))throw new TypeError(`Invalid \
-id ${JSON.stringify(e)}: a blob or collection id has 43 characters of base64url.`);return e}function Bn(e){if(!/^0x[0-9a-fA-F]{1,64}$/.
+var li=Object.defineProperty;var q=(e,t,n)=>()=>{if(n)throw n[0];try{return e&&(t=e(e=0)),t}catch(o){throw n=[o],o}};var fi=(e,t)=>{for(var n in t)li(e,n,{get:t[n],enumerable:!0})};function Ft(e,t){return e instanceof E&&e.code===t}function P(e,t){if(!e)throw new mt(t)}function kt(e,t,n){try{return n()}catch(o){
+throw o instanceof mt?new E(e,`${t} is invalid: ${o.message}.`,{cause:o}):o}}function gt(e,t,n){if(!Number.isSafeInteger(
+t)||t<n)throw new RangeError(`${e} must be a whole number from ${n} up, not ${t}.`)}var E,mt,Ut,Z=q(()=>{"use strict";E=
+class extends Error{name="WalrusError";code;status;reason;retryAfter;mayHavePaid=!1;idempotencyKey;constructor(t,n,o={}){
+super(n,o),this.code=t,this.status=o.status,this.reason=o.reason,this.retryAfter=o.retryAfter}get isTransient(){return this.
+code==="Unavailable"||this.code==="StaleState"}};mt=class extends Error{},Ut=class extends mt{}});function Dt(e){return hi.test(e)}function Zo(e){return pi.test(e)}function Xo(e){if(!Dt(e))throw new TypeError(`Invalid \
+id ${JSON.stringify(e)}: a blob or collection id has 43 characters of base64url.`);return e}function qt(e){if(!/^0x[0-9a-fA-F]{1,64}$/.
 test(e))throw new TypeError(`Invalid id ${JSON.stringify(e)}: an object or site id is 0x and up to 64 hexadecimal digits\
 .`);return`0x${e.slice(2).toLowerCase().padStart(64,"0")}`}function fe(e){return e.toBase64({alphabet:"base64url",omitPadding:!0})}
-function Hr(e){return Uint8Array.fromBase64(e,{alphabet:"base64url"})}function Re(e){return`0x${e.toHex()}`}function Wr(e){
-return Uint8Array.fromHex(e.slice(2))}function ue(e,t){let n=0;for(;n<e.length&&e[n]===t[n];)n++;return Ur.indexOf(e.charAt(
-n))-Ur.indexOf(t.charAt(n))}var Vs,zs,Fr,Ur,pt=D(()=>{"use strict";Vs=/^[\w-]{42}[AEIMQUYcgkosw048]$/,zs=/^0x[0-9a-f]{64}$/,
-Fr="A".repeat(43);Ur="ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"});function le(e,t){let n;try{n=JSON.parse(e)}catch(r){throw new ht("it is not JSON",{cause:r})}return t(n,"it")}function he(e,t){
-return(n,r)=>(v(typeof n=="string"&&e(n),`${r} is not ${t}`),n)}function G(e){return(t,n)=>t==null?void 0:e(t,n)}function nt(e){
-return(t,n)=>(v(Array.isArray(t),`${n} is not a list`),t.map(r=>e(r,`an item of ${n}`)))}function P(e){return(t,n)=>{let r=Ie(
-t,n);return Object.fromEntries(Object.entries(e).map(([o,s])=>[o,s(r.get(o),o)]))}}var tt,pe,ct,Ys,Zs,J,On,et,ft,Ie,Pt=D(
-()=>{"use strict";Q();pt();tt=he(()=>!0,"a string"),pe=he(Ut,"a blob id"),ct=he(Dr,"an object id"),Ys=he(e=>/^\d{1,20}$/.
-test(e),"a decimal string"),Zs=he(e=>!Number.isNaN(Date.parse(e)),"a time"),J=(e,t)=>BigInt(Ys(e,t)),On=(e,t)=>Date.parse(
-Zs(e,t)),et=(e,t)=>(v(typeof e=="number"&&Number.isSafeInteger(e)&&e>=0,`${t} is not a whole number`),e),ft=(e,t)=>(v(typeof e==
-"boolean",`${t} is neither true nor false`),e);Ie=(e,t)=>(v(typeof e=="object"&&e!==null&&!Array.isArray(e),`${t} is not\
- an object`),new Map(Object.entries(e)))});function ut(e,t){let n=e[t];if(n===void 0)throw new RangeError(`There is no item ${t} among ${e.length}.`);return n}function Dt(e,t){
-let n=0;for(let r of e)n+=t(r);return n}function Gr(e){return e.reduce((t,n)=>Math.min(t,n),Number.POSITIVE_INFINITY)}function je(e,t){
-return Array.from({length:Math.ceil(e.length/t)},(n,r)=>e.slice(r*t,(r+1)*t))}function qt(e,t){return e.every((n,r)=>r===
-0||t(ut(e,r-1),n)<0)}var Et=D(()=>{"use strict"});function Ht(e){return Xs.encode(e)}function St(e){let t=new Uint8Array(Dt(e,r=>r.length)),n=0;for(let r of e)t.set(r,n),
-n+=r.length;return t}function Vr(e){return crypto.getRandomValues(new Uint8Array(e))}var Xs,Tt=D(()=>{"use strict";Et();
-Xs=new TextEncoder});async function ve(e,t=Number.POSITIVE_INFINITY){let n=[],r=0;for await(let o of e){if(r+=o.length,r>t)throw new B("Verif\
-icationFailed",`The gateway's response has more than ${t} bytes.`);n.push(o)}return St(n)}var $c,Rn=D(()=>{"use strict";
-Tt();Q();$c={start:0,end:Number.POSITIVE_INFINITY}});async function ke(e,t){t?.throwIfAborted(),await new Promise(n=>{let r=()=>{clearTimeout(o),t?.removeEventListener("abor\
-t",r),n()},o=setTimeout(r,e);t?.addEventListener("abort",r)}),t?.throwIfAborted()}var Yr,oi,si,Ne,In=D(()=>{"use strict";
-Q();Yr=3e4,oi=100,si=36e5,Ne=class{#e;#t;#n;#r=0;#s=0;#o;constructor(t,n,r){this.#e=t,this.#t=n,this.#n=r}reached(t){t<=
-this.#s||(this.#s=t,this.#r=0,this.#o=void 0)}async pauseAfter(t){if(t instanceof B&&this.#a(t)){let r=Math.max(t.retryAfter??
-this.#t,oi);return ke(Math.min(r,Yr),this.#n)}if(!(t instanceof B&&t.isTransient)||++this.#r>=this.#e)throw t;let n=Math.
-max(this.#t*2**(this.#r-1),t.retryAfter??0);await ke(Math.min(n,Yr),this.#n)}#a(t){return t.reason!=="READS_PAUSED"||this.#e===
-1?!1:(this.#o??=Date.now(),Date.now()-this.#o<si)}async run(t){for(;;)try{return await t()}catch(n){await this.pauseAfter(
-n)}}}});async function jn(e,t,n,r){let o=[],s;do{let i=await e.get(`v1/ledger/accounts/${t}/stakes`,{limit:1e3,after:s,minHeight:n},
-di,r);if(i.after!==void 0&&s!==void 0&&i.after<=s)throw new B("VerificationFailed","The gateway's list does not end.");o.
-push(...i.stakes),s=i.after}while(s!==void 0);return o}function Zr({canVote:e,votes:t},n){return e&&t.every(r=>r.proposal!==
-n)}async function Xr(e,t,n){return(await e.get("v1/ledger/proposals",{minHeight:t},fi,n)).proposals}async function Le(e,t){
-return(await e.get("v1/ledger/nodes",{},ui,t)).nodes}async function Kr(e,t,n){return(await e.get("v1/ledger/yields",{},li,
-n)).nodes.find(({id:o})=>o===t)?.warnings.map(({message:o})=>o)??[]}function Me(e){return Vt/1000n+3n*(e?.storeFee??0n)}
-var Vt,ci,di,fi,ui,li,zt=D(()=>{"use strict";Pt();Q();Vt=1000000000n,ci=P({id:ct,node:ct,nodeName:tt,principal:J,worth:J,
-earnings:nt(P({epoch:et,earned:J})),canWithdraw:ft,withdrawEpoch:G(et),withdrawableEpoch:et,canVote:ft,votes:nt(P({proposal:ct})),
-warnings:nt(P({message:tt}))}),di=P({stakes:nt(ci),after:G(ct)});fi=P({proposals:nt(P({id:ct,title:tt,details:tt,isPassing:ft}))});
-ui=P({nodes:nt(P({id:ct,name:tt,account:ct}))});li=P({nodes:nt(P({id:ct,warnings:nt(P({message:tt}))}))})});function hi(e){let t=Math.floor((e-1)/3);return[e-2*t,e-t]}function Qr(e){let[t,n]=hi(e);return t*n*65534}var Jr=D(()=>{
-"use strict"});function Yt(e,t){let n=(r,o)=>{let s=mi(r,o);return v(s.nShards>=4&&s.nShards<=1e3,`no network has ${s.nShards} shards`),
-v(s.epochDurationMs>0&&s.maxEpochsAhead>0,"the network has no epochs"),s};return e.get("v1/ledger/info",{},n,t)}async function Zt(e,t,n,r){
-try{return await e.get(`v1/ledger/accounts/${t}`,{limit:1,minHeight:n},yi,r)}catch(o){if(o instanceof B&&o.reason==="ACC\
-OUNT_NOT_FOUND")return;throw o}}function _n(e,t,n){let r=(o,s)=>{let i=Ie(o,s);if(i.get("type")==="sharedBlob")return vn(
-i.get("blob"),"blob");if(i.get("type")==="blob")return vn(o,s);throw new B("NotFound",`Object ${t} is not a blob.`)};return e.
-get(`v1/ledger/objects/${t}`,{},r,n)}async function*Pn(e,t,n,r){let o;do{let s=await e.get(`v1/${t}`,{owner:n,after:o},wi,
-r);if(s.after!==void 0&&s.after===o)throw new B("VerificationFailed","The gateway's list does not end.");yield*s.objects,
-o=s.after}while(o!==void 0)}async function Xt(e,t,n,r,{probe:o,required:s}={}){let i=[];for(let a of je(t,pi)){let c={blobs:[
-...new Set(a)].join(","),owner:n,probe:o},{blobs:f,renewalFee:u}=await(s?xi(e,c,r):e.get("v1/holdings",c,gi,r));for(let h of a){
-let p=f.find(m=>m.blobId===h);if(!p)throw new B("VerificationFailed",`The gateway was asked who holds blob ${h}, but lef\
-t it out.`);i.push({...p,renewalFee:u})}}return i}function xi(e,t,n){let r=P({renewalFee:J,blobs:nt(to),probed:G(ft)});return e.
-retries(n).run(async()=>{let s=await(await e.send("v1/holdings",{query:t,headers:{Accept:"application/json"},signal:n})).
-json(r);if(s.probed!==!1)return s;throw new B("Unavailable","The gateway is busy, and could not check that the nodes hav\
-e the blobs.")})}var pi,mi,yi,bi,vn,wi,to,gi,sd,id,ad,At=D(()=>{"use strict";Et();Pt();Q();pi=100,mi=P({networkId:ct,epoch:et,
-epochStart:G(On),epochDurationMs:et,maxEpochsAhead:et,nShards:et,prices:P({storagePricePerUnit:J,readPricePerMib:G(J)}),
-head:P({time:On}),fees:G(P({storeFee:J,defaultMaxFee:J}))});yi=P({balance:J,nonce:et});bi=(e,t)=>new Map([...Ie(e??{},t)].
-map(([n,r])=>[n,tt(r,"an attribute")])),vn=P({id:ct,blobId:pe,certifiedEpoch:G(et),deletable:ft,storage:P({endEpoch:et,storageSize:J}),
-attributes:bi});wi=P({objects:nt(vn),after:G(ct)});to=P({blobId:pe,endEpoch:G(et),encodingType:G(tt),unreadable:G(ft),permanentEndEpoch:G(
-et),owned:G(nt(P({objectId:ct,endEpoch:et,deletable:ft,contentType:G(tt)}))),kept:G(P({objectId:ct,endEpoch:et,funds:J,fundedUntilEpoch:et}))}),
-gi=P({renewalFee:J,blobs:nt(to)});sd=P({maxBodySize:G(J),maxBlobSize:G(J)}),id=P({compactPacks:G(ft),balancedPacks:G(ft)}),
-ad=P({url:tt})});var Kt,eo=D(()=>{"use strict";Tt();pt();Kt=class{#e=new Uint8Array(256);#t=0;fixed(t){if(this.#t+t.length>this.#e.length){
-let n=new Uint8Array(2*(this.#t+t.length));n.set(this.#e),this.#e=n}return this.#e.set(t,this.#t),this.#t+=t.length,this}u8(t){
-return this.#n(t,1)}u16(t){return this.#n(t,2)}u32(t){return this.#n(t,4)}u64(t){return this.#n(t,8)}uleb(t){return t<128?
+function Ko(e){return Uint8Array.fromBase64(e,{alphabet:"base64url"})}function je(e){return`0x${e.toHex()}`}function Qo(e){
+return Uint8Array.fromHex(e.slice(2))}function he(e,t){let n=0;for(;n<e.length&&e[n]===t[n];)n++;return Yo.indexOf(e.charAt(
+n))-Yo.indexOf(t.charAt(n))}var hi,pi,zo,Yo,ft=q(()=>{"use strict";hi=/^[\w-]{42}[AEIMQUYcgkosw048]$/,pi=/^0x[0-9a-f]{64}$/,
+zo="A".repeat(43);Yo="ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"});function At(e,t){let n;try{n=JSON.parse(e)}catch(o){throw new mt("it is not JSON",{cause:o})}return t(n,"it")}function pe(e,t){
+return(n,o)=>(P(typeof n=="string"&&e(n),`${o} is not ${t}`),n)}function M(e){return(t,n)=>t==null?void 0:e(t,n)}function nt(e){
+return(t,n)=>(P(Array.isArray(t),`${n} is not a list`),t.map(o=>e(o,`an item of ${n}`)))}function I(e){return(t,n)=>{let o=ve(
+t,n);return Object.fromEntries(Object.entries(e).map(([r,s])=>[r,s(o.get(r),r)]))}}var z,me,lt,mi,yi,et,$n,V,it,ve,Tt=q(
+()=>{"use strict";Z();ft();z=pe(()=>!0,"a string"),me=pe(Dt,"a blob id"),lt=pe(Zo,"an object id"),mi=pe(e=>/^\d{1,20}$/.
+test(e),"a decimal string"),yi=pe(e=>!Number.isNaN(Date.parse(e)),"a time"),et=(e,t)=>BigInt(mi(e,t)),$n=(e,t)=>Date.parse(
+yi(e,t)),V=(e,t)=>(P(typeof e=="number"&&Number.isSafeInteger(e)&&e>=0,`${t} is not a whole number`),e),it=(e,t)=>(P(typeof e==
+"boolean",`${t} is neither true nor false`),e);ve=(e,t)=>(P(typeof e=="object"&&e!==null&&!Array.isArray(e),`${t} is not\
+ an object`),new Map(Object.entries(e)))});function ht(e,t){let n=e[t];if(n===void 0)throw new RangeError(`There is no item ${t} among ${e.length}.`);return n}function Ht(e,t){
+let n=0;for(let o of e)n+=t(o);return n}function Jo(e){return e.reduce((t,n)=>Math.min(t,n),Number.POSITIVE_INFINITY)}function Pe(e,t){
+return Array.from({length:Math.ceil(e.length/t)},(n,o)=>e.slice(o*t,(o+1)*t))}function Wt(e,t){return e.every((n,o)=>o===
+0||t(ht(e,o-1),n)<0)}var Et=q(()=>{"use strict"});function Gt(e){return bi.encode(e)}function Bt(e){let t=new Uint8Array(Ht(e,o=>o.length)),n=0;for(let o of e)t.set(o,n),
+n+=o.length;return t}function tr(e){return crypto.getRandomValues(new Uint8Array(e))}var bi,Ot=q(()=>{"use strict";Et();
+bi=new TextEncoder});async function _e(e,t=Number.POSITIVE_INFINITY){let n=[],o=0;for await(let r of e){if(o+=r.length,o>t)throw new E("Verif\
+icationFailed",`The gateway's response has more than ${t} bytes.`);n.push(r)}return Bt(n)}var ad,Ln=q(()=>{"use strict";
+Ot();Z();ad={start:0,end:Number.POSITIVE_INFINITY}});async function Le(e,t){t?.throwIfAborted(),await new Promise(n=>{let o=()=>{clearTimeout(r),t?.removeEventListener("abor\
+t",o),n()},r=setTimeout(o,e);t?.addEventListener("abort",o)}),t?.throwIfAborted()}var nr,Bi,Oi,$e,Cn=q(()=>{"use strict";
+Z();nr=3e4,Bi=100,Oi=36e5,$e=class{#t;#n;#e;#o=0;#s=0;#r;constructor(t,n,o){this.#t=t,this.#n=n,this.#e=o}reached(t){t<=
+this.#s||(this.#s=t,this.#o=0,this.#r=void 0)}async pauseAfter(t){if(t instanceof E&&this.#a(t)){let o=Math.max(t.retryAfter??
+this.#n,Bi);return Le(Math.min(o,nr),this.#e)}if(!(t instanceof E&&t.isTransient)||++this.#o>=this.#t)throw t;let n=Math.
+max(this.#n*2**(this.#o-1),t.retryAfter??0);await Le(Math.min(n,nr),this.#e)}#a(t){return t.reason!=="READS_PAUSED"||this.#t===
+1?!1:(this.#r??=Date.now(),Date.now()-this.#r<Oi)}async run(t){for(;;)try{return await t()}catch(n){await this.pauseAfter(
+n)}}}});function rr(e){let[,t,n="",o]=vi.exec(e.trim())??[];if(t===void 0)return;let r=BigInt(t.replaceAll(",","")+(o?"":n.padEnd(
+9,"0")));return r<2n**64n?r:void 0}function at(e){if(e>0n&&e<ji)return`${e.toLocaleString("en-US")} FROST`;let t=(e%zt).
+toString().padStart(9,"0").replace(/0+$/,"");return`${(e/zt).toLocaleString("en-US")}${t&&`.${t}`} WAL`}function sr(e){return at(
+e).replace(/,| WAL| /g,"")}var zt,ji,vi,Zt=q(()=>{"use strict";zt=1000000000n,ji=10000000n,vi=/^(\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:(?:\.(\d{1,9}))? *(?:WAL)?| *(FROST))$/i});async function Me(e,t,n,o){let r=[],s;do{let i=await e.get(`v1/ledger/accounts/${t}/stakes`,{limit:1e3,after:s,minHeight:n},
+_i,o);if(i.after!==void 0&&s!==void 0&&i.after<=s)throw new E("VerificationFailed","The gateway's list does not end.");r.
+push(...i.stakes),s=i.after}while(s!==void 0);return r}async function ir(e,t,n){return(await e.get("v1/ledger/proposals",
+{minHeight:t},ki,n)).proposals}async function Xt(e,t){return(await e.get("v1/ledger/nodes",{},Ni,t)).nodes}async function ar(e,t,n){
+return(await e.get("v1/ledger/yields",{},$i,n)).nodes.find(({id:r})=>r===t)?.warnings.map(({message:r})=>r)??[]}function Ue(e,t,n){
+let o=zt/1000n+3n*(n?.storeFee??0n);if(t===0n||t+o<=e)return;let r=at(e>o?e-o:0n),s=`The account must keep ${at(o)} to b\
+e able to withdraw its stakes. You can stake at most ${r}.`;throw new E("Refused",s,{reason:"EInsufficientBalance"})}var Pi,
+_i,ki,Ni,$i,Kt=q(()=>{"use strict";Tt();Z();Zt();Pi=I({id:lt,node:lt,nodeName:z,principal:et,worth:et,earnings:nt(I({epoch:V,
+earned:et})),canWithdraw:it,withdrawEpoch:M(V),withdrawableEpoch:V,canVote:it,votes:nt(I({proposal:lt})),warnings:nt(I({
+message:z}))}),_i=I({stakes:nt(Pi),after:M(lt)});ki=I({proposals:nt(I({id:lt,title:z,details:z,isPassing:it}))});Ni=I({nodes:nt(
+I({id:lt,name:z,account:lt}))});$i=I({nodes:nt(I({id:lt,warnings:nt(I({message:z}))}))})});var Qt,cr=q(()=>{"use strict";Ot();ft();Qt=class{#t=new Uint8Array(256);#n=0;fixed(t){if(this.#n+t.length>this.#t.length){
+let n=new Uint8Array(2*(this.#n+t.length));n.set(this.#t),this.#t=n}return this.#t.set(t,this.#n),this.#n+=t.length,this}u8(t){
+return this.#e(t,1)}u16(t){return this.#e(t,2)}u32(t){return this.#e(t,4)}u64(t){return this.#e(t,8)}uleb(t){return t<128?
 this.u8(t):this.u8(t&127|128).uleb(t>>>7)}bool(t){return this.u8(t?1:0)}bytes(t){return this.uleb(t.length).fixed(t)}string(t){
-return this.bytes(Ht(t))}hash(t){return this.fixed(Uint8Array.fromHex(t))}blobId(t){return this.fixed(Hr(t))}objectId(t){
-return this.fixed(Wr(t))}vector(t,n){this.uleb(t.length);for(let r of t)n(r);return this}toBytes(){return this.#e.slice(
-0,this.#t)}#n(t,n){let r=BigInt(t),o=[];for(;o.length<n;r>>=8n)o.push(Number(r&255n));if(r!==0n)throw new RangeError(`${t}\
- does not fit an unsigned integer of ${8*n} bits.`);return this.fixed(o)}}});function Ce(e){return e instanceof Uint8Array||ArrayBuffer.isView(e)&&e.constructor.name==="Uint8Array"&&"BYTES_PER_ELEM\
-ENT"in e&&e.BYTES_PER_ELEMENT===1}function lt(e,t=""){if(typeof e!="number")throw new TypeError(me(t)+"expected number, \
-got "+typeof e);if(!Number.isSafeInteger(e)||e<0)throw new RangeError(me(t)+"expected integer >= 0, got "+e);return e}function oo(e,t=""){
-if(typeof e!="boolean")throw new TypeError(me(t)+"expected boolean, got type="+typeof e);return e}function it(e,t,n=""){
-if(Ce(e)&&(t===void 0||e.length===t))return e;t!==void 0&&lt(t,"length");let r=Ce(e),o=t!==void 0?` of length ${t}`:"",s=r?
-`length=${e.length}`:`type=${typeof e}`,i=me(n)+"expected Uint8Array"+o+", got "+s;throw r?new RangeError(i):new TypeError(
-i)}function kn(e){return Uint8Array.from(it(e))}function Qt(e,t=!0){if(t!==!0&&t!==!1)throw new TypeError('"checkFinishe\
+return this.bytes(Gt(t))}hash(t){return this.fixed(Uint8Array.fromHex(t))}blobId(t){return this.fixed(Ko(t))}objectId(t){
+return this.fixed(Qo(t))}vector(t,n){this.uleb(t.length);for(let o of t)n(o);return this}toBytes(){return this.#t.slice(
+0,this.#n)}#e(t,n){let o=BigInt(t),r=[];for(;r.length<n;o>>=8n)r.push(Number(o&255n));if(o!==0n)throw new RangeError(`${t}\
+ does not fit an unsigned integer of ${8*n} bits.`);return this.fixed(r)}}});function Fe(e){return e instanceof Uint8Array||ArrayBuffer.isView(e)&&e.constructor.name==="Uint8Array"&&"BYTES_PER_ELEM\
+ENT"in e&&e.BYTES_PER_ELEMENT===1}function pt(e,t=""){if(typeof e!="number")throw new TypeError(ye(t)+"expected number, \
+got "+typeof e);if(!Number.isSafeInteger(e)||e<0)throw new RangeError(ye(t)+"expected integer >= 0, got "+e);return e}function lr(e,t=""){
+if(typeof e!="boolean")throw new TypeError(ye(t)+"expected boolean, got type="+typeof e);return e}function ct(e,t,n=""){
+if(Fe(e)&&(t===void 0||e.length===t))return e;t!==void 0&&pt(t,"length");let o=Fe(e),r=t!==void 0?` of length ${t}`:"",s=o?
+`length=${e.length}`:`type=${typeof e}`,i=ye(n)+"expected Uint8Array"+r+", got "+s;throw o?new RangeError(i):new TypeError(
+i)}function Un(e){return Uint8Array.from(ct(e))}function Jt(e,t=!0){if(t!==!0&&t!==!1)throw new TypeError('"checkFinishe\
 d" expected boolean, got type='+typeof t);if(e.destroyed)throw new Error("hash was destroyed");if(t&&e.finished)throw new Error(
-"digest() was already called")}function Ue(e,t){it(e,void 0,"output");let n=t.outputLen;if(!(e.length>=n))throw new RangeError(
-'"output" expected length >= '+n)}function Fe(e){return new Uint32Array(e.buffer,e.byteOffset,Math.floor(e.byteLength/4))}
-function Nt(...e){for(let t=0;t<e.length;t++)e[t].fill(0)}function $n(e){return new DataView(e.buffer,e.byteOffset,e.byteLength)}
-function so(e){return e<<24&4278190080|e<<8&16711680|e>>>8&65280|e>>>24&255}function Ai(e){for(let t=0;t<e.length;t++)e[t]=
-so(e[t]);return e}function He(e){if(it(e),ao)return e.toHex();let t=[],n="";for(let r of e)t.push(Si[r]),t.length===4096&&
-(n+=t.join(""),t.length=0);return n+t.join("")}function ro(e){return e>=48&&e<=57?e-48:e>=65&&e<=70?e-55:e>=97&&e<=102?e-
-87:void 0}function We(e){if(typeof e!="string")throw new TypeError("hex string expected, got "+typeof e);if(ao)try{return Uint8Array.
-fromHex(e)}catch(o){throw o instanceof SyntaxError?new RangeError(o.message):o}let t=e.length,n=t/2;if(t%2)throw new RangeError(
-"hex string expected, got unpadded hex of length "+t);let r=new Uint8Array(n);for(let o=0,s=0;o<n;o++,s+=2){let i=ro(e.charCodeAt(
-s)),a=ro(e.charCodeAt(s+1));if(i===void 0||a===void 0){let c=e[s]+e[s+1];throw new RangeError('hex string expected, got \
-non-hex character "'+c+'" at index '+s)}r[o]=i*16+a}return r}function Ln(...e){let t=0;for(let r=0;r<e.length;r++){let o=e[r];
-it(o),t+=o.length}let n=new Uint8Array(t);for(let r=0,o=0;r<e.length;r++){let s=e[r];n.set(s,o),o+=s.length}return n}function co(e,t,n="\
-opts",r=[]){no(e,"defaults"),t!==void 0&&no(t,n);let o=Object.assign(Object.create(null),e,t);if(t===void 0)return o;let s=Object.
-getPrototypeOf(t);if((s===Object.prototype||s===null)&&Object.getOwnPropertyNames(t).length===Object.keys(t).length)return o;
-for(let i of r.concat(Object.keys(e)))if(Nn(t,i))Object.prototype.propertyIsEnumerable.call(t,i)||(o[i]=t[i]);else if(i in
-t){for(let a=s;a!==null;a=Object.getPrototypeOf(a))if(Nn(a,i)){if(a===Object.prototype)break;throw new TypeError(`"${i}"\
- option must be an own property`)}}return o}function Ge(e,t,n,r=!1){let o=Uint8Array.prototype,s=Object.getPrototypeOf,i=ArrayBuffer.
-isView,a=Object.prototype.hasOwnProperty,c=Object.getOwnPropertyDescriptor(s(o),Symbol.toStringTag).get;return Object.freeze(
-Object.assign((u,h)=>r&&h!==void 0||!i(u)||s(u)!==o||c.call(u)!=="Uint8Array"||a.call(u,"length")||a.call(u,"buffer")||a.
-call(u,"byteOffset")||a.call(u,"byteLength")||u.length>t?e(u,h):n(u,u.length),e))}function Ti(e,t,n){let r=t(void 0);return e.
-outputLen=r.outputLen,e.blockLen=r.blockLen,e.canXOF=r.canXOF,e.create=o=>t(o),n&&Object.assign(e,n),Object.freeze(e)}function ye(e,t){
-return Ti((r,o)=>{let s=e(o);try{return s.update(r).digest()}catch(i){throw s.destroy(),i}},e,t)}function fo(e=32){lt(e,
+"digest() was already called")}function De(e,t){ct(e,void 0,"output");let n=t.outputLen;if(!(e.length>=n))throw new RangeError(
+'"output" expected length >= '+n)}function qe(e){return new Uint32Array(e.buffer,e.byteOffset,Math.floor(e.byteLength/4))}
+function $t(...e){for(let t=0;t<e.length;t++)e[t].fill(0)}function Fn(e){return new DataView(e.buffer,e.byteOffset,e.byteLength)}
+function fr(e){return e<<24&4278190080|e<<8&16711680|e>>>8&65280|e>>>24&255}function Ci(e){for(let t=0;t<e.length;t++)e[t]=
+fr(e[t]);return e}function Ge(e){if(ct(e),pr)return e.toHex();let t=[],n="";for(let o of e)t.push(Mi[o]),t.length===4096&&
+(n+=t.join(""),t.length=0);return n+t.join("")}function ur(e){return e>=48&&e<=57?e-48:e>=65&&e<=70?e-55:e>=97&&e<=102?e-
+87:void 0}function Ve(e){if(typeof e!="string")throw new TypeError("hex string expected, got "+typeof e);if(pr)try{return Uint8Array.
+fromHex(e)}catch(r){throw r instanceof SyntaxError?new RangeError(r.message):r}let t=e.length,n=t/2;if(t%2)throw new RangeError(
+"hex string expected, got unpadded hex of length "+t);let o=new Uint8Array(n);for(let r=0,s=0;r<n;r++,s+=2){let i=ur(e.charCodeAt(
+s)),a=ur(e.charCodeAt(s+1));if(i===void 0||a===void 0){let c=e[s]+e[s+1];throw new RangeError('hex string expected, got \
+non-hex character "'+c+'" at index '+s)}o[r]=i*16+a}return o}function Dn(...e){let t=0;for(let o=0;o<e.length;o++){let r=e[o];
+ct(r),t+=r.length}let n=new Uint8Array(t);for(let o=0,r=0;o<e.length;o++){let s=e[o];n.set(s,r),r+=s.length}return n}function mr(e,t,n="\
+opts",o=[]){dr(e,"defaults"),t!==void 0&&dr(t,n);let r=Object.assign(Object.create(null),e,t);if(t===void 0)return r;let s=Object.
+getPrototypeOf(t);if((s===Object.prototype||s===null)&&Object.getOwnPropertyNames(t).length===Object.keys(t).length)return r;
+for(let i of o.concat(Object.keys(e)))if(Mn(t,i))Object.prototype.propertyIsEnumerable.call(t,i)||(r[i]=t[i]);else if(i in
+t){for(let a=s;a!==null;a=Object.getPrototypeOf(a))if(Mn(a,i)){if(a===Object.prototype)break;throw new TypeError(`"${i}"\
+ option must be an own property`)}}return r}function Ye(e,t,n,o=!1){let r=Uint8Array.prototype,s=Object.getPrototypeOf,i=ArrayBuffer.
+isView,a=Object.prototype.hasOwnProperty,c=Object.getOwnPropertyDescriptor(s(r),Symbol.toStringTag).get;return Object.freeze(
+Object.assign((l,h)=>o&&h!==void 0||!i(l)||s(l)!==r||c.call(l)!=="Uint8Array"||a.call(l,"length")||a.call(l,"buffer")||a.
+call(l,"byteOffset")||a.call(l,"byteLength")||l.length>t?e(l,h):n(l,l.length),e))}function Ui(e,t,n){let o=t(void 0);return e.
+outputLen=o.outputLen,e.blockLen=o.blockLen,e.canXOF=o.canXOF,e.create=r=>t(r),n&&Object.assign(e,n),Object.freeze(e)}function be(e,t){
+return Ui((o,r)=>{let s=e(r);try{return s.update(o).digest()}catch(i){throw s.destroy(),i}},e,t)}function yr(e=32){pt(e,
 "bytesLength");let t=typeof globalThis=="object"?globalThis.crypto:null;if(typeof t?.getRandomValues!="function")throw new Error(
 "crypto.getRandomValues must be defined");if(e>65536)throw new RangeError(`"bytesLength" expected <= 65536, got ${e}`);return t.
-getRandomValues(new Uint8Array(e))}var me,Nn,Ei,no,De,qe,io,ao,Si,Mn,Jt=D(()=>{me=e=>e?`"${e}" `:"",Nn=(e,t)=>Object.prototype.
-hasOwnProperty.call(e,t);Ei=(e,t)=>{if(e===null||typeof e!="object"||Array.isArray(e)||Object.prototype.toString.call(e)!==
-"[object Object]")throw new TypeError(me(t==="object"?"":t)+"expected object, got type="+typeof e)},no=(e,t)=>{if(Ei(e,t),
-ArrayBuffer.isView(e))throw new TypeError(`"${t}" expected object, got ArrayBuffer view`);if(Nn(e,"__proto__"))throw new TypeError(
-`"${t}.__proto__" is not allowed`)};De=new Uint8Array(new Uint32Array([287454020]).buffer)[0]===68;qe=De?e=>e:e=>so(e)>>>
-0;io=De?e=>e:Ai,ao=typeof Uint8Array.from([]).toHex=="function"&&typeof Uint8Array.fromHex=="function",Si=Array.from({length:256},
-(e,t)=>t.toString(16).padStart(2,"0"));Mn=e=>({oid:Uint8Array.from([6,9,96,134,72,1,101,3,4,2,e])})});var uo,lo=D(()=>{uo=(()=>{let e="0123456789abcdefea489fd61c02b753b8c052fdae3671947931dcbe265a40f8905724afe1bc683d2c6a0b8\
+getRandomValues(new Uint8Array(e))}var ye,Mn,Li,dr,He,We,hr,pr,Mi,qn,te=q(()=>{ye=e=>e?`"${e}" `:"",Mn=(e,t)=>Object.prototype.
+hasOwnProperty.call(e,t);Li=(e,t)=>{if(e===null||typeof e!="object"||Array.isArray(e)||Object.prototype.toString.call(e)!==
+"[object Object]")throw new TypeError(ye(t==="object"?"":t)+"expected object, got type="+typeof e)},dr=(e,t)=>{if(Li(e,t),
+ArrayBuffer.isView(e))throw new TypeError(`"${t}" expected object, got ArrayBuffer view`);if(Mn(e,"__proto__"))throw new TypeError(
+`"${t}.__proto__" is not allowed`)};He=new Uint8Array(new Uint32Array([287454020]).buffer)[0]===68;We=He?e=>e:e=>fr(e)>>>
+0;hr=He?e=>e:Ci,pr=typeof Uint8Array.from([]).toHex=="function"&&typeof Uint8Array.fromHex=="function",Mi=Array.from({length:256},
+(e,t)=>t.toString(16).padStart(2,"0"));qn=e=>({oid:Uint8Array.from([6,9,96,134,72,1,101,3,4,2,e])})});var br,wr=q(()=>{br=(()=>{let e="0123456789abcdefea489fd61c02b753b8c052fdae3671947931dcbe265a40f8905724afe1bc683d2c6a0b8\
 34d75fe19c51fed4a0763928bdb7ec13950f4862a6fe9b308c2d714a5a2847615fb9e3cd0",t=new Uint8Array(256);for(let n=0;n<256;n++)t[n]=
-parseInt(e[n%160],16);return t})()});function ho(e,t,n,r){let o=Bi(n),s=Oi(n);e.setUint32(t,r?s:o,r),e.setUint32(t+4,r?o:s,r)}var Bi,Oi,po=D(()=>{Bi=e=>e/2**
-32|0,Oi=e=>e>>>0});function Cn(e,t,n){let r=0;for(let o=2,s=0;s<e.length;o++){let i=2;for(;o%i;)i++;if(i===o){let a=t(o)%1*4294967296|0;e[s++]=
-a,r=(r<<5)-r+a|0}}if(r!==n)throw new Error("invalid SHA2 constants");return e}var be,Un,Fn,mo=D(()=>{po();Jt();be=class{blockLen;outputLen;canXOF=!1;padOffset;isLE;buffer;view;finished=!1;length=0;pos=0;destroyed=!1;constructor(t,n,r,o){
-lt(t,"blockLen"),lt(n,"outputLen"),lt(r,"padOffset"),oo(o,"isLE"),this.blockLen=t,this.outputLen=n,this.padOffset=r,this.
-isLE=o,this.buffer=new Uint8Array(t),this.view=$n(this.buffer)}update(t){Qt(this),it(t);let{view:n,buffer:r,blockLen:o}=this,
-s=t.length,i=!1;for(let a=0;a<s;){let c=Math.min(o-this.pos,s-a);if(c===o){if(s-a<2*o&&t.byteLength-a>=o){r.set(s===o?t:
-t.subarray(a,a+o)),this.process(n,0),r.fill(0),a+=o,i=!0;continue}let f=$n(t);for(;o<=s-a;a+=o)this.process(f,a);i=!0;continue}
-r.set(a===0&&c===s?t:t.subarray(a,a+c),this.pos),this.pos+=c,a+=c,this.pos===o&&(this.process(n,0),this.pos=0,i=!0)}return this.
-length+=t.length,i&&this.roundClean(),this}digestInto(t){Qt(this),Ue(t,this),this.finished=!0;let{buffer:n,view:r,blockLen:o,
-isLE:s}=this,{pos:i}=this;n[i++]=128,n.fill(0,i),this.padOffset>o-i&&(this.process(r,0),n.fill(0)),ho(r,o-8,this.length*
-8,s),this.process(r,0),this.roundClean();let a=this.outputLen,c=a/4,f=this.get();if(a%4||c>f.length)throw new Error("inv\
-alid outputLen");for(let u=0,h=0;u<c;u++,h+=4){let p=f[u];s?(t[h]=p,t[h+1]=p>>>8,t[h+2]=p>>>16,t[h+3]=p>>>24):(t[h]=p>>>
-24,t[h+1]=p>>>16,t[h+2]=p>>>8,t[h+3]=p)}}digest(){let{buffer:t,outputLen:n}=this;this.digestInto(t);let r=t.slice(0,n);return this.
-destroy(),r}_cloneIntoMeta(t){let{buffer:n,length:r,finished:o,destroyed:s,pos:i}=this;return t.destroyed=s,t.finished=o,
-t.length=r,t.pos=i,i&&t.buffer.set(n),t}clone(){return this._cloneInto()}};Un=Cn(new Uint32Array(8),Math.sqrt,-1516613119),
-Fn=Uint32Array.from([1779033703,4089235720,3144134277,2227873595,1013904242,4271175723,2773480762,1595750129,1359893119,
-2917565137,2600822924,725511199,528734635,4215389547,1541459225,327033209])});function ji(e,t={},n,r,o){if(lt(n),e<=0||e>n)throw new Error('"dkLen" must be 1..'+n+", got "+e);let{key:s,salt:i,personalization:a}=t;
-if(s!==void 0&&(it(s,void 0,"key"),s.length<1||s.length>n))throw new Error('"key" expected to be undefined or of length=\
-1..'+n);i!==void 0&&it(i,r,"salt"),a!==void 0&&it(a,o,"personalization")}var Ri,ot,Ii,Ve,Dn,qn,yo,bo=D(()=>{lo();Jt();Ri=
-["dkLen","key","salt","personalization"],ot=Int32Array.from([4089235720,1779033703,2227873595,3144134277,4271175723,1013904242,
-1595750129,2773480762,2917565137,1359893119,725511199,2600822924,4215389547,528734635,327033209,1541459225]),Ii=(()=>{let e=new Uint8Array(
-192);for(let t=0;t<192;t++)e[t]=uo[t]<<1;return e})(),Ve=io;Dn=class{S;buffer;buffer32;words;finished=!1;destroyed=!1;length=0;pos=0;blockLen;outputLen;canXOF=!1;constructor(t,n,r){
-lt(t),lt(n),this.blockLen=t,this.outputLen=n,this.buffer=new Uint8Array(t),this.words=r||Uint32Array,this.buffer32=new this.
-words(this.buffer.buffer,0,t>>>2)}update(t){Qt(this),it(t);let{blockLen:n,buffer:r,buffer32:o}=this,s=t.length,i=t.byteOffset,
-a=t.buffer;for(let c=0;c<s;){this.pos===n&&(Ve(o),this.compress(o,0,!1),Ve(o),this.pos=0);let f=Math.min(n-this.pos,s-c),
-u=i+c;if(De&&f===n&&!(u%4)&&c+f<s){let h=new this.words(a,u,Math.floor((s-c)/4));for(let p=0;c+n<s;p+=o.length,c+=n)this.
-length+=n,this.compress(h,p,!1);continue}r.set(c===0&&f===s?t:t.subarray(c,c+f),this.pos),this.pos+=f,this.length+=f,c+=
-f}return this}digestInto(t){if(Qt(this),Ue(t,this),t.byteOffset&3)throw new RangeError('"output" expected 4-byte aligned\
- byteOffset, got '+t.byteOffset);let{pos:n,buffer32:r}=this;this.finished=!0,this.buffer.fill(0,n),Ve(r),this.compress(r,
-0,!0),Ve(r);let o=this.get(),s=t===this.buffer?r:Fe(t),i=Math.floor(this.outputLen/4);for(let u=0;u<i;u++)s[u]=qe(o[u]);
-let a=this.outputLen%4;if(!a)return;let c=i*4,f=o[i];for(let u=0;u<a;u++)t[c+u]=f>>>8*u}digest(){let{buffer:t,outputLen:n}=this;
-this.digestInto(t);let r=t.slice(0,n);return this.destroy(),r}_cloneInto(t){let{buffer:n,length:r,finished:o,destroyed:s,
+parseInt(e[n%160],16);return t})()});function gr(e,t,n,o){let r=Fi(n),s=Di(n);e.setUint32(t,o?s:r,o),e.setUint32(t+4,o?r:s,o)}var Fi,Di,xr=q(()=>{Fi=e=>e/2**
+32|0,Di=e=>e>>>0});function Hn(e,t,n){let o=0;for(let r=2,s=0;s<e.length;r++){let i=2;for(;r%i;)i++;if(i===r){let a=t(r)%1*4294967296|0;e[s++]=
+a,o=(o<<5)-o+a|0}}if(o!==n)throw new Error("invalid SHA2 constants");return e}var we,Wn,Gn,Er=q(()=>{xr();te();we=class{blockLen;outputLen;canXOF=!1;padOffset;isLE;buffer;view;finished=!1;length=0;pos=0;destroyed=!1;constructor(t,n,o,r){
+pt(t,"blockLen"),pt(n,"outputLen"),pt(o,"padOffset"),lr(r,"isLE"),this.blockLen=t,this.outputLen=n,this.padOffset=o,this.
+isLE=r,this.buffer=new Uint8Array(t),this.view=Fn(this.buffer)}update(t){Jt(this),ct(t);let{view:n,buffer:o,blockLen:r}=this,
+s=t.length,i=!1;for(let a=0;a<s;){let c=Math.min(r-this.pos,s-a);if(c===r){if(s-a<2*r&&t.byteLength-a>=r){o.set(s===r?t:
+t.subarray(a,a+r)),this.process(n,0),o.fill(0),a+=r,i=!0;continue}let d=Fn(t);for(;r<=s-a;a+=r)this.process(d,a);i=!0;continue}
+o.set(a===0&&c===s?t:t.subarray(a,a+c),this.pos),this.pos+=c,a+=c,this.pos===r&&(this.process(n,0),this.pos=0,i=!0)}return this.
+length+=t.length,i&&this.roundClean(),this}digestInto(t){Jt(this),De(t,this),this.finished=!0;let{buffer:n,view:o,blockLen:r,
+isLE:s}=this,{pos:i}=this;n[i++]=128,n.fill(0,i),this.padOffset>r-i&&(this.process(o,0),n.fill(0)),gr(o,r-8,this.length*
+8,s),this.process(o,0),this.roundClean();let a=this.outputLen,c=a/4,d=this.get();if(a%4||c>d.length)throw new Error("inv\
+alid outputLen");for(let l=0,h=0;l<c;l++,h+=4){let p=d[l];s?(t[h]=p,t[h+1]=p>>>8,t[h+2]=p>>>16,t[h+3]=p>>>24):(t[h]=p>>>
+24,t[h+1]=p>>>16,t[h+2]=p>>>8,t[h+3]=p)}}digest(){let{buffer:t,outputLen:n}=this;this.digestInto(t);let o=t.slice(0,n);return this.
+destroy(),o}_cloneIntoMeta(t){let{buffer:n,length:o,finished:r,destroyed:s,pos:i}=this;return t.destroyed=s,t.finished=r,
+t.length=o,t.pos=i,i&&t.buffer.set(n),t}clone(){return this._cloneInto()}};Wn=Hn(new Uint32Array(8),Math.sqrt,-1516613119),
+Gn=Uint32Array.from([1779033703,4089235720,3144134277,2227873595,1013904242,4271175723,2773480762,1595750129,1359893119,
+2917565137,2600822924,725511199,528734635,4215389547,1541459225,327033209])});function Wi(e,t={},n,o,r){if(pt(n),e<=0||e>n)throw new Error('"dkLen" must be 1..'+n+", got "+e);let{key:s,salt:i,personalization:a}=t;
+if(s!==void 0&&(ct(s,void 0,"key"),s.length<1||s.length>n))throw new Error('"key" expected to be undefined or of length=\
+1..'+n);i!==void 0&&ct(i,o,"salt"),a!==void 0&&ct(a,r,"personalization")}var qi,rt,Hi,ze,Vn,Yn,Sr,Ar=q(()=>{wr();te();qi=
+["dkLen","key","salt","personalization"],rt=Int32Array.from([4089235720,1779033703,2227873595,3144134277,4271175723,1013904242,
+1595750129,2773480762,2917565137,1359893119,725511199,2600822924,4215389547,528734635,327033209,1541459225]),Hi=(()=>{let e=new Uint8Array(
+192);for(let t=0;t<192;t++)e[t]=br[t]<<1;return e})(),ze=hr;Vn=class{S;buffer;buffer32;words;finished=!1;destroyed=!1;length=0;pos=0;blockLen;outputLen;canXOF=!1;constructor(t,n,o){
+pt(t),pt(n),this.blockLen=t,this.outputLen=n,this.buffer=new Uint8Array(t),this.words=o||Uint32Array,this.buffer32=new this.
+words(this.buffer.buffer,0,t>>>2)}update(t){Jt(this),ct(t);let{blockLen:n,buffer:o,buffer32:r}=this,s=t.length,i=t.byteOffset,
+a=t.buffer;for(let c=0;c<s;){this.pos===n&&(ze(r),this.compress(r,0,!1),ze(r),this.pos=0);let d=Math.min(n-this.pos,s-c),
+l=i+c;if(He&&d===n&&!(l%4)&&c+d<s){let h=new this.words(a,l,Math.floor((s-c)/4));for(let p=0;c+n<s;p+=r.length,c+=n)this.
+length+=n,this.compress(h,p,!1);continue}o.set(c===0&&d===s?t:t.subarray(c,c+d),this.pos),this.pos+=d,this.length+=d,c+=
+d}return this}digestInto(t){if(Jt(this),De(t,this),t.byteOffset&3)throw new RangeError('"output" expected 4-byte aligned\
+ byteOffset, got '+t.byteOffset);let{pos:n,buffer32:o}=this;this.finished=!0,this.buffer.fill(0,n),ze(o),this.compress(o,
+0,!0),ze(o);let r=this.get(),s=t===this.buffer?o:qe(t),i=Math.floor(this.outputLen/4);for(let l=0;l<i;l++)s[l]=We(r[l]);
+let a=this.outputLen%4;if(!a)return;let c=i*4,d=r[i];for(let l=0;l<a;l++)t[c+l]=d>>>8*l}digest(){let{buffer:t,outputLen:n}=this;
+this.digestInto(t);let o=t.slice(0,n);return this.destroy(),o}_cloneInto(t){let{buffer:n,length:o,finished:r,destroyed:s,
 outputLen:i,pos:a}=this;return t||=new this.constructor({dkLen:i}),this.S&&t.S.set(this.S),t.buffer.set(n),t.destroyed=s,
-t.finished=o,t.length=r,t.pos=a,t.outputLen=i,t}clone(){return this._cloneInto()}},qn=class extends Dn{S=ot.slice();constructor(t={}){
-t=co({},t,"opts",Ri);let n=t.dkLen===void 0?64:t.dkLen;super(128,n,Int32Array),ji(n,t,64,16,16);let{key:r,personalization:o,
-salt:s}=t,i=0;r!==void 0&&(it(r,void 0,"key"),i=r.length);let a=this.S;if(a[0]^=this.outputLen|i<<8|65536|1<<24,s!==void 0){
-let c=Fe(kn(s));for(let f=0;f<4;f++)a[8+f]^=qe(c[f])}if(o!==void 0){let c=Fe(kn(o));for(let f=0;f<4;f++)a[12+f]^=qe(c[f])}
-if(r!==void 0){let c=new Uint8Array(this.blockLen);c.set(r),this.update(c),Nt(c)}}get(){return this.S}compress(t,n,r){let o=this.
-length,s=this.S,i=s[0],a=s[1],c=s[2],f=s[3],u=s[4],h=s[5],p=s[6],m=s[7],x=s[8],E=s[9],g=s[10],I=s[11],N=s[12],O=s[13],y=s[14],
-w=s[15],A=ot[0],M=ot[1],$=ot[2],C=ot[3],k=ot[4],_=ot[5],L=ot[6],U=ot[7],F=ot[8]^(o|0),q=ot[9]^(o/4294967296|0),b=ot[10],
-T=ot[11],R=r?~ot[12]:ot[12],j=r?~ot[13]:ot[13],H=ot[14],V=ot[15],l=0,d=0,S=0,X=Ii;for(let K=0;K<192;K+=16)S=X[K],d=i+x|0,
-l=+(d>>>0<i>>>0),i=d+t[n+S]|0,l=l+ +(i>>>0<d>>>0)|0,a=((a+E|0)+t[n+S+1]|0)+l|0,l=q^a,d=F^i,q=d,F=l,d=A+F|0,M=(M+q|0)+ +(d>>>
-0<A>>>0)|0,A=d,l=E^M,d=x^A,E=l>>>24|d<<8,x=l<<8|d>>>24,S=X[K+1],d=i+x|0,l=+(d>>>0<i>>>0),i=d+t[n+S]|0,l=l+ +(i>>>0<d>>>0)|
-0,a=((a+E|0)+t[n+S+1]|0)+l|0,l=q^a,d=F^i,q=l>>>16|d<<16,F=l<<16|d>>>16,d=A+F|0,M=(M+q|0)+ +(d>>>0<A>>>0)|0,A=d,l=E^M,d=x^
-A,E=l<<1|d>>>31,x=l>>>31|d<<1,S=X[K+2],d=c+g|0,l=+(d>>>0<c>>>0),c=d+t[n+S]|0,l=l+ +(c>>>0<d>>>0)|0,f=((f+I|0)+t[n+S+1]|0)+
-l|0,l=T^f,d=b^c,T=d,b=l,d=$+b|0,C=(C+T|0)+ +(d>>>0<$>>>0)|0,$=d,l=I^C,d=g^$,I=l>>>24|d<<8,g=l<<8|d>>>24,S=X[K+3],d=c+g|0,
-l=+(d>>>0<c>>>0),c=d+t[n+S]|0,l=l+ +(c>>>0<d>>>0)|0,f=((f+I|0)+t[n+S+1]|0)+l|0,l=T^f,d=b^c,T=l>>>16|d<<16,b=l<<16|d>>>16,
-d=$+b|0,C=(C+T|0)+ +(d>>>0<$>>>0)|0,$=d,l=I^C,d=g^$,I=l<<1|d>>>31,g=l>>>31|d<<1,S=X[K+4],d=u+N|0,l=+(d>>>0<u>>>0),u=d+t[n+
-S]|0,l=l+ +(u>>>0<d>>>0)|0,h=((h+O|0)+t[n+S+1]|0)+l|0,l=j^h,d=R^u,j=d,R=l,d=k+R|0,_=(_+j|0)+ +(d>>>0<k>>>0)|0,k=d,l=O^_,
-d=N^k,O=l>>>24|d<<8,N=l<<8|d>>>24,S=X[K+5],d=u+N|0,l=+(d>>>0<u>>>0),u=d+t[n+S]|0,l=l+ +(u>>>0<d>>>0)|0,h=((h+O|0)+t[n+S+
-1]|0)+l|0,l=j^h,d=R^u,j=l>>>16|d<<16,R=l<<16|d>>>16,d=k+R|0,_=(_+j|0)+ +(d>>>0<k>>>0)|0,k=d,l=O^_,d=N^k,O=l<<1|d>>>31,N=
-l>>>31|d<<1,S=X[K+6],d=p+y|0,l=+(d>>>0<p>>>0),p=d+t[n+S]|0,l=l+ +(p>>>0<d>>>0)|0,m=((m+w|0)+t[n+S+1]|0)+l|0,l=V^m,d=H^p,
-V=d,H=l,d=L+H|0,U=(U+V|0)+ +(d>>>0<L>>>0)|0,L=d,l=w^U,d=y^L,w=l>>>24|d<<8,y=l<<8|d>>>24,S=X[K+7],d=p+y|0,l=+(d>>>0<p>>>0),
-p=d+t[n+S]|0,l=l+ +(p>>>0<d>>>0)|0,m=((m+w|0)+t[n+S+1]|0)+l|0,l=V^m,d=H^p,V=l>>>16|d<<16,H=l<<16|d>>>16,d=L+H|0,U=(U+V|0)+
-+(d>>>0<L>>>0)|0,L=d,l=w^U,d=y^L,w=l<<1|d>>>31,y=l>>>31|d<<1,S=X[K+8],d=i+g|0,l=+(d>>>0<i>>>0),i=d+t[n+S]|0,l=l+ +(i>>>0<
-d>>>0)|0,a=((a+I|0)+t[n+S+1]|0)+l|0,l=V^a,d=H^i,V=d,H=l,d=k+H|0,_=(_+V|0)+ +(d>>>0<k>>>0)|0,k=d,l=I^_,d=g^k,I=l>>>24|d<<
-8,g=l<<8|d>>>24,S=X[K+9],d=i+g|0,l=+(d>>>0<i>>>0),i=d+t[n+S]|0,l=l+ +(i>>>0<d>>>0)|0,a=((a+I|0)+t[n+S+1]|0)+l|0,l=V^a,d=
-H^i,V=l>>>16|d<<16,H=l<<16|d>>>16,d=k+H|0,_=(_+V|0)+ +(d>>>0<k>>>0)|0,k=d,l=I^_,d=g^k,I=l<<1|d>>>31,g=l>>>31|d<<1,S=X[K+
-10],d=c+N|0,l=+(d>>>0<c>>>0),c=d+t[n+S]|0,l=l+ +(c>>>0<d>>>0)|0,f=((f+O|0)+t[n+S+1]|0)+l|0,l=q^f,d=F^c,q=d,F=l,d=L+F|0,U=
-(U+q|0)+ +(d>>>0<L>>>0)|0,L=d,l=O^U,d=N^L,O=l>>>24|d<<8,N=l<<8|d>>>24,S=X[K+11],d=c+N|0,l=+(d>>>0<c>>>0),c=d+t[n+S]|0,l=
-l+ +(c>>>0<d>>>0)|0,f=((f+O|0)+t[n+S+1]|0)+l|0,l=q^f,d=F^c,q=l>>>16|d<<16,F=l<<16|d>>>16,d=L+F|0,U=(U+q|0)+ +(d>>>0<L>>>
-0)|0,L=d,l=O^U,d=N^L,O=l<<1|d>>>31,N=l>>>31|d<<1,S=X[K+12],d=u+y|0,l=+(d>>>0<u>>>0),u=d+t[n+S]|0,l=l+ +(u>>>0<d>>>0)|0,h=
-((h+w|0)+t[n+S+1]|0)+l|0,l=T^h,d=b^u,T=d,b=l,d=A+b|0,M=(M+T|0)+ +(d>>>0<A>>>0)|0,A=d,l=w^M,d=y^A,w=l>>>24|d<<8,y=l<<8|d>>>
-24,S=X[K+13],d=u+y|0,l=+(d>>>0<u>>>0),u=d+t[n+S]|0,l=l+ +(u>>>0<d>>>0)|0,h=((h+w|0)+t[n+S+1]|0)+l|0,l=T^h,d=b^u,T=l>>>16|
-d<<16,b=l<<16|d>>>16,d=A+b|0,M=(M+T|0)+ +(d>>>0<A>>>0)|0,A=d,l=w^M,d=y^A,w=l<<1|d>>>31,y=l>>>31|d<<1,S=X[K+14],d=p+x|0,l=
-+(d>>>0<p>>>0),p=d+t[n+S]|0,l=l+ +(p>>>0<d>>>0)|0,m=((m+E|0)+t[n+S+1]|0)+l|0,l=j^m,d=R^p,j=d,R=l,d=$+R|0,C=(C+j|0)+ +(d>>>
-0<$>>>0)|0,$=d,l=E^C,d=x^$,E=l>>>24|d<<8,x=l<<8|d>>>24,S=X[K+15],d=p+x|0,l=+(d>>>0<p>>>0),p=d+t[n+S]|0,l=l+ +(p>>>0<d>>>
-0)|0,m=((m+E|0)+t[n+S+1]|0)+l|0,l=j^m,d=R^p,j=l>>>16|d<<16,R=l<<16|d>>>16,d=$+R|0,C=(C+j|0)+ +(d>>>0<$>>>0)|0,$=d,l=E^C,
-d=x^$,E=l<<1|d>>>31,x=l>>>31|d<<1;s[0]^=i^A,s[1]^=a^M,s[2]^=c^$,s[3]^=f^C,s[4]^=u^k,s[5]^=h^_,s[6]^=p^L,s[7]^=m^U,s[8]^=
-x^F,s[9]^=E^q,s[10]^=g^b,s[11]^=I^T,s[12]^=N^R,s[13]^=O^j,s[14]^=y^H,s[15]^=w^V}destroy(){this.destroyed=!0,Nt(this.buffer32,
-this.S)}},yo=ye(e=>new qn(e))});function Eo(e,t,n){e[t]=n>>>24,e[t+1]=n>>>16,e[t+2]=n>>>8,e[t+3]=n}function Ao(e,t){let n=e[0],r=e[1],o=e[2],s=e[3],i=e[4],
-a=e[5],c=e[6],f=e[7],u=0,h=0;for(let p=0;p<64;p+=2){let m=p&15,x=t[m];if(p>=16){let I=t[m+1&15],N=t[m+14&15];x=(x+((I>>>
-7|I<<25)^(I>>>18|I<<14)^I>>>3)|0)+(t[m+9&15]+((N>>>17|N<<15)^(N>>>19|N<<13)^N>>>10)|0)|0,t[m]=x}u=((f+wo[p]|0)+x|0)+(c^i&
-(a^c))|0,u=u+((i>>>6|i<<26)^(i>>>11|i<<21)^(i>>>25|i<<7))|0,h=((n>>>2|n<<30)^(n>>>13|n<<19)^(n>>>22|n<<10))+(n&r^o&(n^r))|
-0,f=c,c=a,a=i,i=s+u|0,s=o,o=r,r=n,n=u+h|0;let E=p+1&15,g=t[E];if(p>=16){let I=t[E+1&15],N=t[E+14&15];g=(g+((I>>>7|I<<25)^
-(I>>>18|I<<14)^I>>>3)|0)+(t[E+9&15]+((N>>>17|N<<15)^(N>>>19|N<<13)^N>>>10)|0)|0,t[E]=g}u=((f+wo[p+1]|0)+g|0)+(c^i&(a^c))|
-0,u=u+((i>>>6|i<<26)^(i>>>11|i<<21)^(i>>>25|i<<7))|0,h=((n>>>2|n<<30)^(n>>>13|n<<19)^(n>>>22|n<<10))+(n&r^o&(n^r))|0,f=c,
-c=a,a=i,i=s+u|0,s=o,o=r,r=n,n=u+h|0}e[0]=n+e[0]|0,e[1]=r+e[1]|0,e[2]=o+e[2]|0,e[3]=s+e[3]|0,e[4]=i+e[4]|0,e[5]=a+e[5]|0,
-e[6]=c+e[6]|0,e[7]=f+e[7]|0}function _i(e,t,n,r,o,s){s.set(n);for(let a=0;;a+=64){let c=Math.min(64,Math.max(0,t-a)),f=0;
-for(;f+4<=c;f+=4){let m=a+f;o[f>>>2]=e[m]<<24|e[m+1]<<16|e[m+2]<<8|e[m+3]}for(let m=f>>>2;m<16;m++)o[m]=0;let u=0,h=24;for(;f<
-c;f++,h-=8)u|=e[a+f]<<h;t>=a&&c<64&&(o[f>>>2]=u|128<<h);let p=t-a<56;if(p&&(o[15]=t*8),Ao(s,o),p)break}let i=new Uint8Array(
-r);for(let a=0;a<r;a+=4)Eo(i,a,s[a>>>2]);return i}function Pi(e,t,n,r){let o=!Hn,s=o?ze:new Int32Array(16),i=o?vi:new Int32Array(
-8);o&&(Hn=!0);try{return _i(e,t,n,r,s,i)}finally{for(let a=0;a<16;a++)s[a]=0;for(let a=0;a<8;a++)i[a]=0;o&&(Hn=!1)}}function Ni(e,t){
-let n=e.outputLen;return Ge(e,119,(r,o)=>Pi(r,o,t,n))}function So(e,t,n){let r=e[0]|0,o=e[1]|0,s=e[2]|0,i=e[3]|0,a=e[4]|
-0,c=e[5]|0,f=e[6]|0,u=e[7]|0,h=e[8]|0,p=e[9]|0,m=e[10]|0,x=e[11]|0,E=e[12]|0,g=e[13]|0,I=e[14]|0,N=e[15]|0;for(let y=0;y<
-80;y++){let w=y&15;if(y>=16){let b=t[w+1&15],T=n[w+1&15],R=t[w+14&15],j=n[w+14&15],H=b>>>1^T<<31^b>>>8^T<<24^b>>>7,V=b<<
-31^T>>>1^b<<24^T>>>8^b<<25^T>>>7,l=R>>>19^j<<13^R<<3^j>>>29^R>>>6,d=R<<13^j>>>19^R>>>29^j<<3^R<<26^j>>>6,S=n[w+9&15]+n[w]+
-(V>>>0)+(d>>>0);t[w]=t[w+9&15]+t[w]+H+l+(S/2**32|0),n[w]=S}let A=h>>>14^p<<18^h>>>18^p<<14^h<<23^p>>>9,M=h<<18^p>>>14^h<<
-14^p>>>18^h>>>9^p<<23,$=(N>>>0)+go[2*y+1]+n[w]+((g^p&(x^g))>>>0)+(M>>>0),C=I+go[2*y]+t[w]+(E^h&(m^E))+A,k=r>>>28^o<<4^r<<
-30^o>>>2^r<<25^o>>>7,_=r<<4^o>>>28^r>>>2^o<<30^r>>>7^o<<25,L=r&s^a&(r^s),U=o&i^c&(o^i);I=E,N=g,E=m,g=x,m=h,x=p;let F=(u>>>
-0)+$;h=f+C+(F/2**32|0)|0,p=F|0,f=a,u=c,a=s,c=i,s=r,i=o;let q=$+(_>>>0)+(U>>>0);r=C+k+L+(q/2**32|0)|0,o=q|0}let O=(e[1]>>>
-0)+(o>>>0);e[0]+=r+(O/2**32|0),e[1]=O,O=(e[3]>>>0)+(i>>>0),e[2]+=s+(O/2**32|0),e[3]=O,O=(e[5]>>>0)+(c>>>0),e[4]+=a+(O/2**
-32|0),e[5]=O,O=(e[7]>>>0)+(u>>>0),e[6]+=f+(O/2**32|0),e[7]=O,O=(e[9]>>>0)+(p>>>0),e[8]+=h+(O/2**32|0),e[9]=O,O=(e[11]>>>
-0)+(x>>>0),e[10]+=m+(O/2**32|0),e[11]=O,O=(e[13]>>>0)+(g>>>0),e[12]+=E+(O/2**32|0),e[13]=O,O=(e[15]>>>0)+(N>>>0),e[14]+=
-I+(O/2**32|0),e[15]=O}function xo(e,t,n){if(n+4<=t)return e[n]<<24|e[n+1]<<16|e[n+2]<<8|e[n+3];let r=0;for(let o=0;o<4&&
-n+o<=t;o++)r|=(n+o<t?e[n+o]:128)<<24-8*o;return r}function $i(e,t,n,r,o,s,i){o.set(n);let a=t<112?128:256;for(let f=0;f<
-a;f+=128){for(let u=0;u<16;u++)s[u]=xo(e,t,f+u*8),i[u]=xo(e,t,f+u*8+4);f+128===a&&(i[15]=t*8),So(o,s,i)}let c=new Uint8Array(
-r);for(let f=0;f<r;f+=4)Eo(c,f,o[f>>>2]);return c}function Li(e,t,n,r){let o=!Wn,s=o?ki:new Int32Array(16),i=o?Ye:new Uint32Array(
-16),a=o?Ze:new Uint32Array(16);o&&(Wn=!0);try{return $i(e,t,n,r,s,i,a)}finally{Nt(s,i,a),o&&(Wn=!1)}}function Mi(e,t){let n=e.
-outputLen;return Ge(e,239,(r,o)=>Li(r,o,t,n))}var wo,ze,Hn,vi,Gn,Vn,go,Ye,Ze,ki,Wn,zn,Yn,To,Zn,Xn=D(()=>{mo();Jt();wo=Cn(
-new Int32Array(64),Math.cbrt,-366505483),ze=new Int32Array(new ArrayBuffer(64)),Hn=!1;vi=new Int32Array(8);Gn=class extends be{S;constructor(t,n){
-super(64,t,8,!1);let r=new Int32Array(8);r.set(n),this.S=r}get(){return this.S}_cloneInto(t){return(t||=new this.constructor).
-S.set(this.S),this._cloneIntoMeta(t)}process(t,n){for(let r=0;r<16;r++,n+=4)ze[r]=t.getInt32(n,!1);Ao(this.S,ze)}roundClean(){
-for(let t=0;t<16;t++)ze[t]=0}destroy(){this.destroyed=!0,this.buffer.fill(0);for(let t=0;t<8;t++)this.S[t]=0}},Vn=class extends Gn{constructor(){
-super(32,Un)}},go=(()=>{let e=new Uint32Array(160),t=BigInt,n=t(2),r=t(3),o=t(2**32);for(let s=2,i=0;i<160;s++){let a=2;
-for(;s%a;)a++;if(a<s)continue;let c=t(s)<<t(192),f=t(Math.ceil(Math.cbrt(s)*2**40))<<t(24),u;do u=f,f=(n*u+c/(u*u))/r;while(f<
-u);e[i++]=Number(u/o),e[i++]=Number(u%o)}return e})(),Ye=new Uint32Array(16),Ze=new Uint32Array(16),ki=new Int32Array(16),
-Wn=!1;zn=class extends be{S;constructor(t,n){super(128,t,16,!1),this.S=new Int32Array(n)}get(){return this.S}_cloneInto(t){
-return(t||=new this.constructor).S.set(this.S),this._cloneIntoMeta(t)}process(t,n){for(let r=0;r<16;r++,n+=8)Ye[r]=t.getUint32(
-n),Ze[r]=t.getUint32(n+4);So(this.S,Ye,Ze)}roundClean(){Nt(Ye,Ze)}destroy(){this.destroyed=!0,Nt(this.buffer,this.S)}},Yn=
-class extends zn{constructor(){super(64,Fn)}},To=Ni(ye(()=>new Vn,Mn(1)),Un),Zn=Mi(ye(()=>new Yn,Mn(3)),Fn)});async function Bo(e){return(e.length>=Ci&&"subtle"in crypto?new Uint8Array(await crypto.subtle.digest("SHA-256",e)):To(e)).
-toHex()}function Xe(...e){return yo(St(e),{dkLen:32})}var Ci,Ke=D(()=>{"use strict";bo();Xn();Tt();Ci=4096});function te(e){let t=e.getKeyScheme();if(t!=="ED25519")throw new TypeError(`The ledger accepts only Ed25519 keys, not ${t}\
-.`);return Re(Xe(Uint8Array.of(kt),e.getPublicKey().toRawBytes()))}var kt,Oo,ee=D(()=>{"use strict";Ke();pt();kt=0,Oo=1});async function*er(e,t,n,r){let o=e.retries(r),s=n.start;for(;s<n.end;)try{for await(let i of zi(e,t,{start:s,end:n.end},
-r))s+=i.length,o.reached(s),yield i;return}catch(i){if(i instanceof B&&i.status===416)return;await o.pauseAfter(i)}}async function*zi(e,t,n,r){
-let o=Number.isFinite(n.end)?n.end-1:"",s=n.start===0&&o===""?{}:{Range:`bytes=${n.start}-${o}`},i=await e.send(`v1/blob\
-s/${t}`,{headers:s,signal:r}),a=Yi(i,n);for await(let c of i.parts()){let f=c.subarray(Math.max(n.start-a,0),n.end-a);if(a+=
-c.length,f.length>0&&(yield f),a>n.end)return}}function Yi(e,t){if(e.status!==206)return 0;if(e.headers.get("Content-Ran\
-ge")?.startsWith(`bytes ${t.start}-`))return t.start;throw e.discard(),new B("VerificationFailed",`The gateway was asked\
- for the bytes from ${t.start}, but sent another range.`)}var jo=D(()=>{"use strict";Q()});async function vo(e,t,n,r){return n.length<=Qr(await e.getShards(r))&&await e.computeBlobId(n,r)===t}function _o(e){return new B(
-"VerificationFailed",`The gateway sent bytes that do not match blob ${e}.`)}var Po=D(()=>{"use strict";Q();Jr()});var Zi,Ot,nn=D(()=>{"use strict";Et();Q();pt();Zi=new TextDecoder("utf-8",{fatal:!0,ignoreBOM:!0}),Ot=class e{#e;#t;#n=0;constructor(t){
-this.#e=t,this.#t=new DataView(t.buffer,t.byteOffset,t.length)}static whole(t,n){let r=new e(t),o=n(r);return v(r.#n===t.
-length,"it has bytes after its end"),o}withBytes(t){let n=this.#n;return[t(),this.#e.subarray(n,this.#n)]}fixed(t){return this.#e.
-subarray(this.#r(t),this.#n)}u8(){return ut(this.#e,this.#r(1))}u16(){return this.#t.getUint16(this.#r(2),!0)}u32(){return this.#t.
-getUint32(this.#r(4),!0)}u64(){return this.#t.getBigUint64(this.#r(8),!0)}u53(){let t=Number(this.u64());return v(Number.
-isSafeInteger(t),"a number is 2^53 or more"),t}uleb(){let t=0;for(let n=1;n<2**32;n*=128){let r=this.u8();if(t+=(r&127)*
-n,!(r>=128)){if(v(r>0||n===1,"a length is not in its shortest form"),t<2**32)return t;break}}throw new ht("a length has \
-more than 32 bits")}bool(){let t=this.u8();return v(t<=1,"a flag is neither 0 nor 1"),t===1}bytes(){return this.fixed(this.
-uleb())}string(){let t=this.bytes();try{return Zi.decode(t)}catch(n){throw new ht("a string is not UTF-8",{cause:n})}}hash(){
-return this.fixed(32).toHex()}blobId(){return fe(this.fixed(32))}objectId(){return Re(this.fixed(32))}option(t){return this.
-bool()?t():void 0}vector(t){let n=[];for(let r=this.uleb();r>0;r--)n.push(t());return n}#r(t){return v(t<=this.#e.length-
-this.#n,"it ends too early"),this.#n+=t,this.#n-t}}});function No(e){if(!e.isWellFormed())return"it is not well-formed Unicode";if(/[^ -~\u0080-\uffff]/.test(e))return"it has\
- a control character";if(e.length>nr/3&&Ht(e).length>nr)return`it has more than ${nr} bytes`;if(/(^|\/)\.{0,2}(\/|$)/.test(
-e))return"a name in it is empty, '.' or '..'"}function Rt(e,t){let n=0;for(;n<e.length&&e[n]===t[n];)n++;return(e.codePointAt(
-n)??-1)-(t.codePointAt(n)??-1)}function ko(e){return/^(?! )[ -~]{0,254}[!-~]$/.test(e)}var nr,we=D(()=>{"use strict";Tt();
-nr=1024});function on(e){let t=e.string(),n=No(t);return v(n===void 0,`a path is not allowed, because ${n}`),t}function sn(e,t){let n=t[e.
-uleb()],r=e.u32(),o=e.u32();return v(n!==void 0,"a place names a blob that is not listed"),v(o>0&&o<=rr,"a place is empt\
-y or longer than 4 MiB"),v(r+o<=n.size,"a place ends outside its blob"),{blobId:n.blobId,offset:r,length:o}}var rr,rn,or=D(
-()=>{"use strict";Q();we();rr=4<<20,rn=4096});function $o(e,t,n){let{blobs:r,files:o}=Ot.whole(e,i=>{let a=i.vector(()=>Ji(t,i.blobId())),c=i.uleb();return v(c>0&&c<=
-rn,`a page has ${c} files`),{blobs:a,files:Array.from({length:c},()=>ta(i,a))}});v(qt(r,(i,a)=>ue(i.blobId,a.blobId)),"t\
-he blobs of a page are out of order"),v(Qi(o).length===r.length,"a page lists a blob that it does not use"),v(qt(o,(i,a)=>Rt(
-i.path,a.path)),"the files of a page are out of order"),v(ut(o,0).path===ut(t.pages,n).firstPath,"a page does not start \
-with its first path");let s=t.pages[n+1];return v(!s||Rt(ut(o,o.length-1).path,s.firstPath)<0,"a page reaches into the n\
-ext"),o}function Qi(e){return[...new Set(e.flatMap(t=>t.chunks.map(n=>n.blobId)))].sort(ue)}function Ji(e,t){let n=e.blobs.
-get(t);return v(n!==void 0,"a page uses a blob that the root does not list"),n}function ta(e,t){let n=on(e),r=e.string(),
-o=e.u53(),s=e.hash(),i=e.vector(()=>sn(e,t)),a=i.map(c=>({...c,sha256:i.length>1?e.hash():s}));return v(ko(r),"a content\
- type is not 1 to 255 printable ASCII characters without a space at either end"),v(o===Dt(a,c=>c.length),"the size of a \
-file is not that of its chunks"),v(o>0||s===Ki,"an empty file has the hash of other bytes"),{path:n,contentType:r,size:o,
-sha256:s,chunks:a}}var Ki,Lo=D(()=>{"use strict";Et();nn();pt();Q();or();we();Ki="e3b0c44298fc1c149afbf4c8996fb92427ae41\
-e4649b934ca495991b7852b855"});function Mo(e){return v(String.fromCharCode(...e.subarray(0,sr.length))===sr,"the blob is not the root of a collection"),
-v(e.length<=an,"its root is larger than 16 MiB"),Ot.whole(e.subarray(sr.length),t=>{let n=t.u8(),r=`it has version ${n},\
- and this client reads version ${ir}`;if(n>ir)throw new Mt(r);v(n===ir,r);let o=t.u53(),s=t.u53(),i=t.vector(()=>ea(t)),
-a=t.vector(()=>na(t,i));return v(qt(i,(c,f)=>ue(c.blobId,f.blobId)),"the blobs of its root are out of order"),v(qt(a,(c,f)=>Rt(
-c.firstPath,f.firstPath)),"its pages are out of order"),v(o>=a.length&&o<=a.length*rn,"its pages cannot hold its number \
-of files"),{fileCount:o,size:s,blobs:new Map(i.map(c=>[c.blobId,c])),pages:a}})}function ar({pages:e},t){let[n,r]=[0,e.length];
-for(;n<r;){let o=n+r>>>1;Rt(e[o]?.firstPath??"",t)<=0?n=o+1:r=o}return n-1}function ea(e){let t={blobId:e.blobId(),size:e.
-u32()};return v(t.size>0,"it lists an empty blob"),t}function na(e,t){let n=on(e);if(e.bool())return{firstPath:n,content:{
-...sn(e,t),sha256:e.hash()}};let o=e.bytes();return v(o.length>0&&o.length<=rr,"a page is empty or larger than 4 MiB"),{
-firstPath:n,content:o}}var an,sr,ir,Co=D(()=>{"use strict";Et();nn();pt();Q();or();we();an=16<<20,sr="WCOL",ir=1});var ra,re,cr=D(()=>{"use strict";Et();jo();Po();Tt();Ke();pt();Q();Rn();Lo();we();Co();ra=16,re=class e{collectionId;root;#e;#t=new Map;constructor(t,n,r){
-this.#e=t,this.collectionId=n,this.root=r}static async open(t,n,r,o){let s=[];for await(let c of er(t.gateway,qr(n),{start:0,
-end:an+1},o))s.push(c);let i=St(s);if(!r&&i.length<=an&&!await vo(t,n,i,o))throw await t.findCompactBlob(n,o)?new B("Inv\
-alidCollection",`Blob ${n} is compact or balanced, so it is not the root of a collection.`):_o(n);let a=_t("InvalidColle\
-ction",`Collection ${n}`,()=>Mo(i));return new e(t.gateway,n,a)}async findFile(t,n){let r=ar(this.root,t);return r<0?void 0:
-(await this.#n(r,n)).find(o=>o.path===t)}async*listFiles(t,n){let{pages:r,fileCount:o,size:s}=this.root,i={files:o,bytes:s};
-for(let a=Math.max(ar(this.root,t),0);a<r.length;a++){let{firstPath:c}=ut(r,a);if(Rt(c,t)>0&&!c.startsWith(t))return;let f=await this.#n(
-a,n);i.files-=f.length,i.bytes-=Dt(f,u=>u.size),this.check(()=>v(i.files>=0&&i.bytes>=0,"its pages have more files or by\
-tes than its root says")),yield*f.filter(u=>u.path.startsWith(t))}this.check(()=>v(t!==""||i.files+i.bytes===0,"its page\
-s have fewer files or bytes than its root says"))}async readChunk({blobId:t,offset:n,length:r,sha256:o},s){let i=await ve(
-er(this.#e,t,{start:n,end:n+r},s));if(i.length===r&&await Bo(i)===o)return i;let a=`Bytes ${n} to ${n+r} of blob ${t}`;throw new B(
-"VerificationFailed",`${a} do not have the SHA-256 that collection ${this.collectionId} lists.`)}check(t){return _t("Inv\
-alidCollection",`Collection ${this.collectionId}`,t)}async#n(t,n){n?.throwIfAborted();let r=this.#t.get(t)??await this.#r(
-t,n);return this.#t.delete(t),this.#t.set(t,r),this.#t.size>ra&&this.#t.delete(ut([...this.#t.keys()],0)),r}async#r(t,n){
-let{content:r}=ut(this.root.pages,t),o=r instanceof Uint8Array?r:await this.readChunk(r,n);return this.check(()=>$o(o,this.
-root,t))}}});function cn(e){return e.slice(0,dr).join(", ")+(e.length>dr?` and ${e.length-dr} more`:"")}var Uo,dr,oa,dn,Fo=D(()=>{"us\
-e strict";Pt();Q();At();cr();Uo=451,dr=10,oa=P({blobs:nt(pe)}),dn=class{#e;#t;#n;#r=[];#s=[];#o=new Set;constructor(t,n,r){
-this.#e=t,this.#t=n,this.#n=r}async plan(t){let{packs:n,manifest:r}=await this.#d(this.#t);this.#o=new Set(n);for(let s of n.
-length>0?t:[]){let i=await this.#u(s);i?.packs.some(a=>this.#o.has(a))&&this.#r.push(i)}let o=new Set(this.#r.flatMap(s=>s.
-packs));return r&&await this.#c(r,o),[...this.#o].filter(s=>!o.has(s))}async reportSurvivors(){let t=[...this.#o,this.#t],
-r=(await Xt(this.#e.gateway,t,void 0,this.#n).catch(c=>{if(!(c instanceof B))throw c;return this.#e.warn(`The collection\
- is deleted, but what stays readable is unknown. ${c.message}`),[]})).filter(c=>c.endEpoch!==void 0).map(c=>c.blobId);if(r.
-length===0)return;let o=this.#a(new Set(r)).map(c=>c.path),s=this.#r.map(c=>c.id),i=o.length===0?`the blobs ${cn(r)}`:cn(
-o),a=s.length===0?"Other copies of the blobs exist.":`Packs are shared with ${cn(s)}.`;this.#e.warn(`Still readable, in \
-whole or in part: ${i}. ${a}`)}#a(t){return this.#s.filter(n=>n.chunks.some(r=>t.has(r.blobId)))}async#d(t){try{let n=await re.
-open(this.#e,t,this.#e.trusts({}),this.#n);return{id:t,packs:[...n.root.blobs.keys()],manifest:n}}catch(n){if(n instanceof
-B&&n.status===Uo)return{id:t,packs:await this.#f(t)};throw n}}async#f(t){try{let{blobs:n}=await this.#e.gateway.get(`v1/\
-blocked-collections/${t}`,{},oa,this.#n);return n.filter(r=>r!==t)}catch(n){if(!Ct(n,"Refused")&&!Ct(n,"NotFound"))throw n;
-if(t!==this.#t&&n.status!==Uo){let o=`Nothing was deleted: collection ${t} may share blobs with it. It is blocked, and i\
-ts packs are unknown.`;throw new B("Refused",`${o} Delete it first, or use another gateway.`)}let r=t===this.#t?"They st\
-ay until they expire.":`It loses any that it shares with ${this.#t}.`;return this.#e.warn(`Collection ${t} is blocked, a\
-nd its packs are unknown. ${r}`),[]}}async#u(t){try{return await this.#d(t)}catch(n){if(Ct(n,"InvalidCollection")&&!(n.cause instanceof
-Mt))return;if(!Ct(n,"NotFound"))throw n;await this.#e.confirm(t,"missing",this.#n,r=>r.status!=="certified");return}}async#c(t,n){
-try{for await(let o of t.listFiles("",this.#n))this.#s.push(o);let r=[];for(let o of this.#a(n))await this.#i(o)||r.push(
-o.path);if(r.length===0)return;this.#e.warn(`Shared packs still hold bytes of removed, renamed or changed files: ${cn(r)}\
-.`)}catch(r){if(!(r instanceof B))throw r;this.#e.warn(`The report of files that stay readable may be incomplete. ${r.message}`)}}async#i(t){
-for(let{manifest:n}of this.#r)if(!n||(await n.findFile(t.path,this.#n))?.sha256===t.sha256)return!0;return!1}}});function un(e,t){let n=new Uint8Array(32);crypto.getRandomValues(n.subarray(0,16));let r=e.maxFee??t??0n;return t===void 0||
-r<fn?{...e,salt:n}:{...e,maxFee:r-new DataView(n.buffer).getBigUint64(0)%(r/100n)}}var fn,ur=D(()=>{"use strict";fn=1000000n});var Wo={};Gs(Wo,{formatDigest:()=>qo,signAndSend:()=>ha});async function ha(e,t,n,r,o){let{gateway:s,options:i}=e,a=te(t);
-for(let c=1;;c++){let[{networkId:f,calendar:u},{fees:h}]=await Promise.all([e.getState(o),Yt(s,o)]),p=await Zt(s,a,r,o);
-if(!p?.balance){let E="On a development network, `walrus get-wal` supplies some.";throw new B("Refused",`Account ${a} ha\
-s no WAL. ${E}`,{reason:"EInsufficientBalance"})}pa(p.balance,n.staked,Me(h));let m={networkId:f,sender:a,nonce:p.nonce,
-expiryEpoch:u.epoch+1,maxFee:i.maxFee},x=await n.sign(un(m,h?.defaultMaxFee),t);try{return{digest:x.digest,...await ma(e,
-x,m,o)}}catch(E){if(!(E instanceof B&&E.reason==="EWrongNonce"&&!E.mayHavePaid)||c>=da)throw E}await ke(Math.random()*Math.
-min(20<<c,500),o)}}function pa(e,t,n){if(t===0n||t+n<=e)return;let r=`The account has ${e} FROST, and must keep ${n} FRO\
-ST to be able to withdraw its stakes.`;throw new B("Refused",r,{reason:"EInsufficientBalance"})}async function ma({gateway:e,
-options:t},{bytes:n,digest:r},o,s){let i=!1;try{return await e.retries(s).run(async()=>{s?.throwIfAborted();try{let c=await(await e.
-send("v1/ledger/transactions",{method:"POST",headers:ua,body:n,signal:s})).bytes(fa);return _t("VerificationFailed","The\
- gateway's response",()=>ba(c,r))}catch(a){throw i||=!Ho(a),a}})}catch(a){throw i?ya(qo(r),o,a):(a instanceof B&&(a.mayHavePaid=
-a.reason==="EWrongNonce"?!t.trustGateway:t.trustedGenesis!==void 0),a)}}function qo(e){let t="";for(let n=BigInt(`0x${e.
-toHex()}`);n>0n;n/=58n)t=la.charAt(Number(n%58n))+t;return"1".repeat([...e,1].findIndex(n=>n!==0))+t}function Ho(e){if(!(e instanceof
-B)||!e.reason||e.reason==="EExpiredTransaction")return!1;let t=e.status??0;return e.reason==="LEDGER_JOURNAL_FULL"||t>=400&&
-t<500&&t!==408}function ya(e,{nonce:t,expiryEpoch:n},r){let o=r instanceof B?r:void 0,i=Ho(r)||o?.reason==="EExpiredTran\
-saction"||!(r instanceof Error)?"":`${r.message.replace(/\.$/,"")}. `,a=`The outcome of transaction ${e} is unknown. ${i}\
-It may have taken effect, or may still do so. An unchanged balance, or "not found" at /ledger/transactions/${e} in the d\
-ashboard, proves nothing until the account's nonce is above ${t} or epoch ${n} has ended.`,c=new B(o?.code??"Unavailable",
-a,{cause:r,reason:"OUTCOME_UNKNOWN"});return c.mayHavePaid=!0,c}function ba(e,t){let n=new Ot(e);return v(n.hash()===t.toHex(),
-"it is about another transaction"),{height:n.u53(),reason:n.option(()=>n.string())}}var da,fa,ua,la,Go=D(()=>{"use stric\
-t";nn();Q();In();zt();ee();At();ur();da=16,fa=4<<20,ua={"Content-Type":"application/octet-stream",Accept:"application/oc\
-tet-stream"},la="123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"});Q();Pt();Q();Rn();var Ks=16<<20,Qs=65536,Js=500,ti=P({error:P({message:tt,details:nt(P({reason:G(tt)}))})}),_e=class{status;headers;#e;#t;#n;constructor(t,n,r){
-this.status=t.status,this.headers=t.headers,this.#e=t.body,this.#t=n,this.#n=r}async*parts(){let t=this.#e?.getReader(),
-n=!1;try{for(;t;){let{done:r,value:o}=await this.#t.wait(()=>t.read(),this.#n);if(r)break;yield o}n=!0}finally{this.#t.end(
-n)}}bytes(t){return ve(this.parts(),t)}async json(t){let n=new TextDecoder().decode(await this.bytes(Ks));return _t("Ver\
-ificationFailed","The gateway's response",()=>le(n,t))}discard(){this.#t.end(!1)}async toError(){let{message:t,reason:n}=ei(
-await this.#r()),r=Number(this.headers.get("Retry-After")),o=t.slice(0,Js).replace(/\p{Cc}+/gu," ").trim();return n==="N\
-OT_FOUND"?new B("Refused",`The gateway lacks a route, and may need a newer release: ${o}`,{status:this.status,reason:n}):
-new B(ni(this.status),`The gateway returned ${this.status}${o&&`: ${o}`}`,{status:this.status,reason:n,retryAfter:r>0?1e3*
-r:void 0})}async#r(){let t=new TextDecoder,n="";for await(let r of this.parts())if(n+=t.decode(r,{stream:!0}),n.length>Qs)
-break;return n}};function ei(e){try{let{error:t}=le(e,ti);return{message:t.message,reason:t.details[0]?.reason}}catch(t){
-if(t instanceof ht)return{message:e};throw t}}function ni(e){return e===404?"NotFound":e===402?"PaymentRequired":[408,429,
-500,502,503,504].includes(e)?"Unavailable":"Refused"}Q();var ri=2**31-1,Pe=class{#e=new AbortController;#t;#n;#r=()=>this.#e.abort();constructor(t,n){n?.throwIfAborted(),this.#t=
-t,this.#n=n,n?.addEventListener("abort",this.#r)}get signal(){return this.#e.signal}async wait(t,n){let r=setTimeout(this.#r,
-Math.min(n,ri));try{return this.#n?.throwIfAborted(),await t()}catch(o){let s=this.signal.aborted?`sent nothing for ${n}\
- ms`:`is unreachable or broke the connection: ${zr(o)}`;throw this.end(!1),this.#n?.throwIfAborted(),new B("Unavailable",
-`The gateway at ${this.#t} ${s}.`,{cause:o})}finally{clearTimeout(r)}}end(t){this.#n?.removeEventListener("abort",this.#r),
-t||this.#r()}};function zr(e){return e instanceof Error?(e.cause===void 0?"":zr(e.cause))||e.message:String(e)}In();var ii=4<<20,Wt=class{maxAttempts;url;#e;#t;#n;constructor(t,n){this.url=ai(t),this.maxAttempts=n.maxAttempts??4,this.#e=
-n.retryDelay??1e3,this.#t=n.timeout??1e5,this.#n=(r,o)=>(n.fetch??fetch)(r,o),gt("maxAttempts",this.maxAttempts,1),gt("r\
-etryDelay",this.#e,0),gt("timeout",this.#t,1)}retries(t){return new Ne(this.maxAttempts,this.#e,t)}async send(t,n){let r=new URL(
-t,this.url);for(let[u,h]of Object.entries(n.query??{}))h!==void 0&&r.searchParams.set(u,String(h));let o=new Headers(n.headers),
-s=new Pe(this.url.origin,n.signal),i={method:n.method??"GET",headers:o,body:n.body??null,signal:s.signal},a=Math.round(this.#t*
-(1+(n.work??0)/ii)),c=await s.wait(()=>this.#n(r,i),a),f=new _e(c,s,this.#t);if(!c.ok)throw await f.toError();return f}get(t,n,r,o){
-let s={query:n,headers:{Accept:"application/json"},signal:o};return this.retries(o).run(async()=>(await this.send(t,s)).
-json(r))}};function ai(e){let t=URL.canParse(e)?new URL(e):void 0;if(t?.protocol!=="http:"&&t?.protocol!=="https:")throw new TypeError(
+t.finished=r,t.length=o,t.pos=a,t.outputLen=i,t}clone(){return this._cloneInto()}},Yn=class extends Vn{S=rt.slice();constructor(t={}){
+t=mr({},t,"opts",qi);let n=t.dkLen===void 0?64:t.dkLen;super(128,n,Int32Array),Wi(n,t,64,16,16);let{key:o,personalization:r,
+salt:s}=t,i=0;o!==void 0&&(ct(o,void 0,"key"),i=o.length);let a=this.S;if(a[0]^=this.outputLen|i<<8|65536|1<<24,s!==void 0){
+let c=qe(Un(s));for(let d=0;d<4;d++)a[8+d]^=We(c[d])}if(r!==void 0){let c=qe(Un(r));for(let d=0;d<4;d++)a[12+d]^=We(c[d])}
+if(o!==void 0){let c=new Uint8Array(this.blockLen);c.set(o),this.update(c),$t(c)}}get(){return this.S}compress(t,n,o){let r=this.
+length,s=this.S,i=s[0],a=s[1],c=s[2],d=s[3],l=s[4],h=s[5],p=s[6],m=s[7],w=s[8],S=s[9],g=s[10],j=s[11],k=s[12],O=s[13],y=s[14],
+x=s[15],A=rt[0],U=rt[1],L=rt[2],F=rt[3],N=rt[4],_=rt[5],C=rt[6],D=rt[7],H=rt[8]^(r|0),W=rt[9]^(r/4294967296|0),b=rt[10],
+B=rt[11],R=o?~rt[12]:rt[12],v=o?~rt[13]:rt[13],G=rt[14],Y=rt[15],f=0,u=0,T=0,Q=Hi;for(let J=0;J<192;J+=16)T=Q[J],u=i+w|0,
+f=+(u>>>0<i>>>0),i=u+t[n+T]|0,f=f+ +(i>>>0<u>>>0)|0,a=((a+S|0)+t[n+T+1]|0)+f|0,f=W^a,u=H^i,W=u,H=f,u=A+H|0,U=(U+W|0)+ +(u>>>
+0<A>>>0)|0,A=u,f=S^U,u=w^A,S=f>>>24|u<<8,w=f<<8|u>>>24,T=Q[J+1],u=i+w|0,f=+(u>>>0<i>>>0),i=u+t[n+T]|0,f=f+ +(i>>>0<u>>>0)|
+0,a=((a+S|0)+t[n+T+1]|0)+f|0,f=W^a,u=H^i,W=f>>>16|u<<16,H=f<<16|u>>>16,u=A+H|0,U=(U+W|0)+ +(u>>>0<A>>>0)|0,A=u,f=S^U,u=w^
+A,S=f<<1|u>>>31,w=f>>>31|u<<1,T=Q[J+2],u=c+g|0,f=+(u>>>0<c>>>0),c=u+t[n+T]|0,f=f+ +(c>>>0<u>>>0)|0,d=((d+j|0)+t[n+T+1]|0)+
+f|0,f=B^d,u=b^c,B=u,b=f,u=L+b|0,F=(F+B|0)+ +(u>>>0<L>>>0)|0,L=u,f=j^F,u=g^L,j=f>>>24|u<<8,g=f<<8|u>>>24,T=Q[J+3],u=c+g|0,
+f=+(u>>>0<c>>>0),c=u+t[n+T]|0,f=f+ +(c>>>0<u>>>0)|0,d=((d+j|0)+t[n+T+1]|0)+f|0,f=B^d,u=b^c,B=f>>>16|u<<16,b=f<<16|u>>>16,
+u=L+b|0,F=(F+B|0)+ +(u>>>0<L>>>0)|0,L=u,f=j^F,u=g^L,j=f<<1|u>>>31,g=f>>>31|u<<1,T=Q[J+4],u=l+k|0,f=+(u>>>0<l>>>0),l=u+t[n+
+T]|0,f=f+ +(l>>>0<u>>>0)|0,h=((h+O|0)+t[n+T+1]|0)+f|0,f=v^h,u=R^l,v=u,R=f,u=N+R|0,_=(_+v|0)+ +(u>>>0<N>>>0)|0,N=u,f=O^_,
+u=k^N,O=f>>>24|u<<8,k=f<<8|u>>>24,T=Q[J+5],u=l+k|0,f=+(u>>>0<l>>>0),l=u+t[n+T]|0,f=f+ +(l>>>0<u>>>0)|0,h=((h+O|0)+t[n+T+
+1]|0)+f|0,f=v^h,u=R^l,v=f>>>16|u<<16,R=f<<16|u>>>16,u=N+R|0,_=(_+v|0)+ +(u>>>0<N>>>0)|0,N=u,f=O^_,u=k^N,O=f<<1|u>>>31,k=
+f>>>31|u<<1,T=Q[J+6],u=p+y|0,f=+(u>>>0<p>>>0),p=u+t[n+T]|0,f=f+ +(p>>>0<u>>>0)|0,m=((m+x|0)+t[n+T+1]|0)+f|0,f=Y^m,u=G^p,
+Y=u,G=f,u=C+G|0,D=(D+Y|0)+ +(u>>>0<C>>>0)|0,C=u,f=x^D,u=y^C,x=f>>>24|u<<8,y=f<<8|u>>>24,T=Q[J+7],u=p+y|0,f=+(u>>>0<p>>>0),
+p=u+t[n+T]|0,f=f+ +(p>>>0<u>>>0)|0,m=((m+x|0)+t[n+T+1]|0)+f|0,f=Y^m,u=G^p,Y=f>>>16|u<<16,G=f<<16|u>>>16,u=C+G|0,D=(D+Y|0)+
++(u>>>0<C>>>0)|0,C=u,f=x^D,u=y^C,x=f<<1|u>>>31,y=f>>>31|u<<1,T=Q[J+8],u=i+g|0,f=+(u>>>0<i>>>0),i=u+t[n+T]|0,f=f+ +(i>>>0<
+u>>>0)|0,a=((a+j|0)+t[n+T+1]|0)+f|0,f=Y^a,u=G^i,Y=u,G=f,u=N+G|0,_=(_+Y|0)+ +(u>>>0<N>>>0)|0,N=u,f=j^_,u=g^N,j=f>>>24|u<<
+8,g=f<<8|u>>>24,T=Q[J+9],u=i+g|0,f=+(u>>>0<i>>>0),i=u+t[n+T]|0,f=f+ +(i>>>0<u>>>0)|0,a=((a+j|0)+t[n+T+1]|0)+f|0,f=Y^a,u=
+G^i,Y=f>>>16|u<<16,G=f<<16|u>>>16,u=N+G|0,_=(_+Y|0)+ +(u>>>0<N>>>0)|0,N=u,f=j^_,u=g^N,j=f<<1|u>>>31,g=f>>>31|u<<1,T=Q[J+
+10],u=c+k|0,f=+(u>>>0<c>>>0),c=u+t[n+T]|0,f=f+ +(c>>>0<u>>>0)|0,d=((d+O|0)+t[n+T+1]|0)+f|0,f=W^d,u=H^c,W=u,H=f,u=C+H|0,D=
+(D+W|0)+ +(u>>>0<C>>>0)|0,C=u,f=O^D,u=k^C,O=f>>>24|u<<8,k=f<<8|u>>>24,T=Q[J+11],u=c+k|0,f=+(u>>>0<c>>>0),c=u+t[n+T]|0,f=
+f+ +(c>>>0<u>>>0)|0,d=((d+O|0)+t[n+T+1]|0)+f|0,f=W^d,u=H^c,W=f>>>16|u<<16,H=f<<16|u>>>16,u=C+H|0,D=(D+W|0)+ +(u>>>0<C>>>
+0)|0,C=u,f=O^D,u=k^C,O=f<<1|u>>>31,k=f>>>31|u<<1,T=Q[J+12],u=l+y|0,f=+(u>>>0<l>>>0),l=u+t[n+T]|0,f=f+ +(l>>>0<u>>>0)|0,h=
+((h+x|0)+t[n+T+1]|0)+f|0,f=B^h,u=b^l,B=u,b=f,u=A+b|0,U=(U+B|0)+ +(u>>>0<A>>>0)|0,A=u,f=x^U,u=y^A,x=f>>>24|u<<8,y=f<<8|u>>>
+24,T=Q[J+13],u=l+y|0,f=+(u>>>0<l>>>0),l=u+t[n+T]|0,f=f+ +(l>>>0<u>>>0)|0,h=((h+x|0)+t[n+T+1]|0)+f|0,f=B^h,u=b^l,B=f>>>16|
+u<<16,b=f<<16|u>>>16,u=A+b|0,U=(U+B|0)+ +(u>>>0<A>>>0)|0,A=u,f=x^U,u=y^A,x=f<<1|u>>>31,y=f>>>31|u<<1,T=Q[J+14],u=p+w|0,f=
++(u>>>0<p>>>0),p=u+t[n+T]|0,f=f+ +(p>>>0<u>>>0)|0,m=((m+S|0)+t[n+T+1]|0)+f|0,f=v^m,u=R^p,v=u,R=f,u=L+R|0,F=(F+v|0)+ +(u>>>
+0<L>>>0)|0,L=u,f=S^F,u=w^L,S=f>>>24|u<<8,w=f<<8|u>>>24,T=Q[J+15],u=p+w|0,f=+(u>>>0<p>>>0),p=u+t[n+T]|0,f=f+ +(p>>>0<u>>>
+0)|0,m=((m+S|0)+t[n+T+1]|0)+f|0,f=v^m,u=R^p,v=f>>>16|u<<16,R=f<<16|u>>>16,u=L+R|0,F=(F+v|0)+ +(u>>>0<L>>>0)|0,L=u,f=S^F,
+u=w^L,S=f<<1|u>>>31,w=f>>>31|u<<1;s[0]^=i^A,s[1]^=a^U,s[2]^=c^L,s[3]^=d^F,s[4]^=l^N,s[5]^=h^_,s[6]^=p^C,s[7]^=m^D,s[8]^=
+w^H,s[9]^=S^W,s[10]^=g^b,s[11]^=j^B,s[12]^=k^R,s[13]^=O^v,s[14]^=y^G,s[15]^=x^Y}destroy(){this.destroyed=!0,$t(this.buffer32,
+this.S)}},Sr=be(e=>new Yn(e))});function Rr(e,t,n){e[t]=n>>>24,e[t+1]=n>>>16,e[t+2]=n>>>8,e[t+3]=n}function Ir(e,t){let n=e[0],o=e[1],r=e[2],s=e[3],i=e[4],
+a=e[5],c=e[6],d=e[7],l=0,h=0;for(let p=0;p<64;p+=2){let m=p&15,w=t[m];if(p>=16){let j=t[m+1&15],k=t[m+14&15];w=(w+((j>>>
+7|j<<25)^(j>>>18|j<<14)^j>>>3)|0)+(t[m+9&15]+((k>>>17|k<<15)^(k>>>19|k<<13)^k>>>10)|0)|0,t[m]=w}l=((d+Tr[p]|0)+w|0)+(c^i&
+(a^c))|0,l=l+((i>>>6|i<<26)^(i>>>11|i<<21)^(i>>>25|i<<7))|0,h=((n>>>2|n<<30)^(n>>>13|n<<19)^(n>>>22|n<<10))+(n&o^r&(n^o))|
+0,d=c,c=a,a=i,i=s+l|0,s=r,r=o,o=n,n=l+h|0;let S=p+1&15,g=t[S];if(p>=16){let j=t[S+1&15],k=t[S+14&15];g=(g+((j>>>7|j<<25)^
+(j>>>18|j<<14)^j>>>3)|0)+(t[S+9&15]+((k>>>17|k<<15)^(k>>>19|k<<13)^k>>>10)|0)|0,t[S]=g}l=((d+Tr[p+1]|0)+g|0)+(c^i&(a^c))|
+0,l=l+((i>>>6|i<<26)^(i>>>11|i<<21)^(i>>>25|i<<7))|0,h=((n>>>2|n<<30)^(n>>>13|n<<19)^(n>>>22|n<<10))+(n&o^r&(n^o))|0,d=c,
+c=a,a=i,i=s+l|0,s=r,r=o,o=n,n=l+h|0}e[0]=n+e[0]|0,e[1]=o+e[1]|0,e[2]=r+e[2]|0,e[3]=s+e[3]|0,e[4]=i+e[4]|0,e[5]=a+e[5]|0,
+e[6]=c+e[6]|0,e[7]=d+e[7]|0}function Vi(e,t,n,o,r,s){s.set(n);for(let a=0;;a+=64){let c=Math.min(64,Math.max(0,t-a)),d=0;
+for(;d+4<=c;d+=4){let m=a+d;r[d>>>2]=e[m]<<24|e[m+1]<<16|e[m+2]<<8|e[m+3]}for(let m=d>>>2;m<16;m++)r[m]=0;let l=0,h=24;for(;d<
+c;d++,h-=8)l|=e[a+d]<<h;t>=a&&c<64&&(r[d>>>2]=l|128<<h);let p=t-a<56;if(p&&(r[15]=t*8),Ir(s,r),p)break}let i=new Uint8Array(
+o);for(let a=0;a<o;a+=4)Rr(i,a,s[a>>>2]);return i}function Yi(e,t,n,o){let r=!zn,s=r?Ze:new Int32Array(16),i=r?Gi:new Int32Array(
+8);r&&(zn=!0);try{return Vi(e,t,n,o,s,i)}finally{for(let a=0;a<16;a++)s[a]=0;for(let a=0;a<8;a++)i[a]=0;r&&(zn=!1)}}function zi(e,t){
+let n=e.outputLen;return Ye(e,119,(o,r)=>Yi(o,r,t,n))}function jr(e,t,n){let o=e[0]|0,r=e[1]|0,s=e[2]|0,i=e[3]|0,a=e[4]|
+0,c=e[5]|0,d=e[6]|0,l=e[7]|0,h=e[8]|0,p=e[9]|0,m=e[10]|0,w=e[11]|0,S=e[12]|0,g=e[13]|0,j=e[14]|0,k=e[15]|0;for(let y=0;y<
+80;y++){let x=y&15;if(y>=16){let b=t[x+1&15],B=n[x+1&15],R=t[x+14&15],v=n[x+14&15],G=b>>>1^B<<31^b>>>8^B<<24^b>>>7,Y=b<<
+31^B>>>1^b<<24^B>>>8^b<<25^B>>>7,f=R>>>19^v<<13^R<<3^v>>>29^R>>>6,u=R<<13^v>>>19^R>>>29^v<<3^R<<26^v>>>6,T=n[x+9&15]+n[x]+
+(Y>>>0)+(u>>>0);t[x]=t[x+9&15]+t[x]+G+f+(T/2**32|0),n[x]=T}let A=h>>>14^p<<18^h>>>18^p<<14^h<<23^p>>>9,U=h<<18^p>>>14^h<<
+14^p>>>18^h>>>9^p<<23,L=(k>>>0)+Br[2*y+1]+n[x]+((g^p&(w^g))>>>0)+(U>>>0),F=j+Br[2*y]+t[x]+(S^h&(m^S))+A,N=o>>>28^r<<4^o<<
+30^r>>>2^o<<25^r>>>7,_=o<<4^r>>>28^o>>>2^r<<30^o>>>7^r<<25,C=o&s^a&(o^s),D=r&i^c&(r^i);j=S,k=g,S=m,g=w,m=h,w=p;let H=(l>>>
+0)+L;h=d+F+(H/2**32|0)|0,p=H|0,d=a,l=c,a=s,c=i,s=o,i=r;let W=L+(_>>>0)+(D>>>0);o=F+N+C+(W/2**32|0)|0,r=W|0}let O=(e[1]>>>
+0)+(r>>>0);e[0]+=o+(O/2**32|0),e[1]=O,O=(e[3]>>>0)+(i>>>0),e[2]+=s+(O/2**32|0),e[3]=O,O=(e[5]>>>0)+(c>>>0),e[4]+=a+(O/2**
+32|0),e[5]=O,O=(e[7]>>>0)+(l>>>0),e[6]+=d+(O/2**32|0),e[7]=O,O=(e[9]>>>0)+(p>>>0),e[8]+=h+(O/2**32|0),e[9]=O,O=(e[11]>>>
+0)+(w>>>0),e[10]+=m+(O/2**32|0),e[11]=O,O=(e[13]>>>0)+(g>>>0),e[12]+=S+(O/2**32|0),e[13]=O,O=(e[15]>>>0)+(k>>>0),e[14]+=
+j+(O/2**32|0),e[15]=O}function Or(e,t,n){if(n+4<=t)return e[n]<<24|e[n+1]<<16|e[n+2]<<8|e[n+3];let o=0;for(let r=0;r<4&&
+n+r<=t;r++)o|=(n+r<t?e[n+r]:128)<<24-8*r;return o}function Xi(e,t,n,o,r,s,i){r.set(n);let a=t<112?128:256;for(let d=0;d<
+a;d+=128){for(let l=0;l<16;l++)s[l]=Or(e,t,d+l*8),i[l]=Or(e,t,d+l*8+4);d+128===a&&(i[15]=t*8),jr(r,s,i)}let c=new Uint8Array(
+o);for(let d=0;d<o;d+=4)Rr(c,d,r[d>>>2]);return c}function Ki(e,t,n,o){let r=!Zn,s=r?Zi:new Int32Array(16),i=r?Xe:new Uint32Array(
+16),a=r?Ke:new Uint32Array(16);r&&(Zn=!0);try{return Xi(e,t,n,o,s,i,a)}finally{$t(s,i,a),r&&(Zn=!1)}}function Qi(e,t){let n=e.
+outputLen;return Ye(e,239,(o,r)=>Ki(o,r,t,n))}var Tr,Ze,zn,Gi,Xn,Kn,Br,Xe,Ke,Zi,Zn,Qn,Jn,vr,to,eo=q(()=>{Er();te();Tr=Hn(
+new Int32Array(64),Math.cbrt,-366505483),Ze=new Int32Array(new ArrayBuffer(64)),zn=!1;Gi=new Int32Array(8);Xn=class extends we{S;constructor(t,n){
+super(64,t,8,!1);let o=new Int32Array(8);o.set(n),this.S=o}get(){return this.S}_cloneInto(t){return(t||=new this.constructor).
+S.set(this.S),this._cloneIntoMeta(t)}process(t,n){for(let o=0;o<16;o++,n+=4)Ze[o]=t.getInt32(n,!1);Ir(this.S,Ze)}roundClean(){
+for(let t=0;t<16;t++)Ze[t]=0}destroy(){this.destroyed=!0,this.buffer.fill(0);for(let t=0;t<8;t++)this.S[t]=0}},Kn=class extends Xn{constructor(){
+super(32,Wn)}},Br=(()=>{let e=new Uint32Array(160),t=BigInt,n=t(2),o=t(3),r=t(2**32);for(let s=2,i=0;i<160;s++){let a=2;
+for(;s%a;)a++;if(a<s)continue;let c=t(s)<<t(192),d=t(Math.ceil(Math.cbrt(s)*2**40))<<t(24),l;do l=d,d=(n*l+c/(l*l))/o;while(d<
+l);e[i++]=Number(l/r),e[i++]=Number(l%r)}return e})(),Xe=new Uint32Array(16),Ke=new Uint32Array(16),Zi=new Int32Array(16),
+Zn=!1;Qn=class extends we{S;constructor(t,n){super(128,t,16,!1),this.S=new Int32Array(n)}get(){return this.S}_cloneInto(t){
+return(t||=new this.constructor).S.set(this.S),this._cloneIntoMeta(t)}process(t,n){for(let o=0;o<16;o++,n+=8)Xe[o]=t.getUint32(
+n),Ke[o]=t.getUint32(n+4);jr(this.S,Xe,Ke)}roundClean(){$t(Xe,Ke)}destroy(){this.destroyed=!0,$t(this.buffer,this.S)}},Jn=
+class extends Qn{constructor(){super(64,Gn)}},vr=zi(be(()=>new Kn,qn(1)),Wn),to=Qi(be(()=>new Jn,qn(3)),Gn)});async function Pr(e){return(e.length>=Ji&&"subtle"in crypto?new Uint8Array(await crypto.subtle.digest("SHA-256",e)):vr(e)).
+toHex()}function Qe(...e){return Sr(Bt(e),{dkLen:32})}var Ji,Je=q(()=>{"use strict";Ar();eo();Ot();Ji=4096});function ee(e){let t=e.getKeyScheme();if(t!=="ED25519")throw new TypeError(`The ledger accepts only Ed25519 keys, not ${t}\
+.`);return je(Qe(Uint8Array.of(Lt),e.getPublicKey().toRawBytes()))}var Lt,_r,ne=q(()=>{"use strict";Je();ft();Lt=0,_r=1});function ea(e){let t=Math.floor((e-1)/3);return[e-2*t,e-t]}function $r(e){let[t,n]=ea(e);return t*n*65534}var Lr=q(()=>{
+"use strict"});function oe(e,t){let n=(o,r)=>{let s=oa(o,r);return P(s.nShards>=4&&s.nShards<=1e3,`no network has ${s.nShards} shards`),
+P(s.epochDurationMs>0&&s.maxEpochsAhead>0,"the network has no epochs"),s};return e.get("v1/ledger/info",{},n,t)}async function re(e,t,n,o){
+try{return await e.get(`v1/ledger/accounts/${t}`,{limit:1,minHeight:n},ra,o)}catch(r){if(r instanceof E&&r.reason==="ACC\
+OUNT_NOT_FOUND")return;throw r}}function oo(e,t,n){let o=(r,s)=>{let i=ve(r,s);if(i.get("type")==="sharedBlob")return no(
+i.get("blob"),"blob");if(i.get("type")==="blob")return no(r,s);throw new E("NotFound",`Object ${t} is not a blob.`)};return e.
+get(`v1/ledger/objects/${t}`,{},o,n)}async function*ro(e,t,n,o){let r;do{let s=await e.get(`v1/${t}`,{owner:n,after:r},ia,
+o);if(s.after!==void 0&&s.after===r)throw new E("VerificationFailed","The gateway's list does not end.");yield*s.objects,
+r=s.after}while(r!==void 0)}async function se(e,t,n,o,{probe:r,required:s}={}){let i=[];for(let a of Pe(t,na)){let c={blobs:[
+...new Set(a)].join(","),owner:n,probe:r},{blobs:d,renewalFee:l}=await(s?ca(e,c,o):e.get("v1/holdings",c,aa,o));for(let h of a){
+let p=d.find(m=>m.blobId===h);if(!p)throw new E("VerificationFailed",`The gateway was asked who holds blob ${h}, but lef\
+t it out.`);i.push({...p,renewalFee:l})}}return i}function ca(e,t,n){let o=I({renewalFee:et,blobs:nt(Cr),probed:M(it)});
+return e.retries(n).run(async()=>{let s=await(await e.send("v1/holdings",{query:t,headers:{Accept:"application/json"},signal:n})).
+json(o);if(s.probed!==!1)return s;throw new E("Unavailable","The gateway is busy, and could not check that the nodes hav\
+e the blobs.")})}var na,oa,ra,sa,no,ia,Cr,aa,wu,gu,xu,St=q(()=>{"use strict";Et();Tt();Z();na=100,oa=I({networkId:lt,epoch:V,
+epochStart:M($n),epochDurationMs:V,maxEpochsAhead:V,nShards:V,prices:I({storagePricePerUnit:et,readPricePerMib:M(et)}),head:I(
+{time:$n,height:M(V)}),fees:M(I({storeFee:et,defaultMaxFee:et}))});ra=I({balance:et,nonce:V});sa=(e,t)=>new Map([...ve(e??
+{},t)].map(([n,o])=>[n,z(o,"an attribute")])),no=I({id:lt,blobId:me,certifiedEpoch:M(V),deletable:it,storage:I({endEpoch:V,
+storageSize:et}),attributes:sa});ia=I({objects:nt(no),after:M(lt)});Cr=I({blobId:me,endEpoch:M(V),encodingType:M(z),unreadable:M(
+it),permanentEndEpoch:M(V),owned:M(nt(I({objectId:lt,endEpoch:V,deletable:it,contentType:M(z)}))),kept:M(I({objectId:lt,
+endEpoch:V,funds:et,fundedUntilEpoch:V}))}),aa=I({renewalFee:et,blobs:nt(Cr)});wu=I({maxBodySize:M(et),maxBlobSize:M(et)}),
+gu=I({compactPacks:M(it),balancedPacks:M(it)}),xu=I({url:z})});async function*uo(e,t,n,o){let r=e.retries(o),s=n.start;for(;s<n.end;)try{for await(let i of ba(e,t,{start:s,end:n.end},
+o))s+=i.length,r.reached(s),yield i;return}catch(i){if(i instanceof E&&i.status===416)return;await r.pauseAfter(i)}}async function*ba(e,t,n,o){
+let r=Number.isFinite(n.end)?n.end-1:"",s=n.start===0&&r===""?{}:{Range:`bytes=${n.start}-${r}`},i=await e.send(`v1/blob\
+s/${t}`,{headers:s,signal:o}),a=wa(i,n);for await(let c of i.parts()){let d=c.subarray(Math.max(n.start-a,0),n.end-a);if(a+=
+c.length,d.length>0&&(yield d),a>n.end)return}}function wa(e,t){if(e.status!==206)return 0;if(e.headers.get("Content-Ran\
+ge")?.startsWith(`bytes ${t.start}-`))return t.start;throw e.discard(),new E("VerificationFailed",`The gateway was asked\
+ for the bytes from ${t.start}, but sent another range.`)}var Dr=q(()=>{"use strict";Z()});async function qr(e,t,n,o){return n.length<=$r(await e.getShards(o))&&await e.computeBlobId(n,o)===t}function Hr(e){return new E(
+"VerificationFailed",`The gateway sent bytes that do not match blob ${e}.`)}var Wr=q(()=>{"use strict";Z();Lr()});var ga,Rt,an=q(()=>{"use strict";Et();Z();ft();ga=new TextDecoder("utf-8",{fatal:!0,ignoreBOM:!0}),Rt=class e{#t;#n;#e=0;constructor(t){
+this.#t=t,this.#n=new DataView(t.buffer,t.byteOffset,t.length)}static whole(t,n){let o=new e(t),r=n(o);return P(o.#e===t.
+length,"it has bytes after its end"),r}withBytes(t){let n=this.#e;return[t(),this.#t.subarray(n,this.#e)]}fixed(t){return this.#t.
+subarray(this.#o(t),this.#e)}u8(){return ht(this.#t,this.#o(1))}u16(){return this.#n.getUint16(this.#o(2),!0)}u32(){return this.#n.
+getUint32(this.#o(4),!0)}u64(){return this.#n.getBigUint64(this.#o(8),!0)}u53(){let t=Number(this.u64());return P(Number.
+isSafeInteger(t),"a number is 2^53 or more"),t}uleb(){let t=0;for(let n=1;n<2**32;n*=128){let o=this.u8();if(t+=(o&127)*
+n,!(o>=128)){if(P(o>0||n===1,"a length is not in its shortest form"),t<2**32)return t;break}}throw new mt("a length has \
+more than 32 bits")}bool(){let t=this.u8();return P(t<=1,"a flag is neither 0 nor 1"),t===1}bytes(){return this.fixed(this.
+uleb())}string(){let t=this.bytes();try{return ga.decode(t)}catch(n){throw new mt("a string is not UTF-8",{cause:n})}}hash(){
+return this.fixed(32).toHex()}blobId(){return fe(this.fixed(32))}objectId(){return je(this.fixed(32))}option(t){return this.
+bool()?t():void 0}vector(t){let n=[];for(let o=this.uleb();o>0;o--)n.push(t());return n}#o(t){return P(t<=this.#t.length-
+this.#e,"it ends too early"),this.#e+=t,this.#e-t}}});function Gr(e){if(!e.isWellFormed())return"it is not well-formed Unicode";if(/[^ -~\u0080-\uffff]/.test(e))return"it has\
+ a control character";if(e.length>lo/3&&Gt(e).length>lo)return`it has more than ${lo} bytes`;if(/(^|\/)\.{0,2}(\/|$)/.test(
+e))return"a name in it is empty, '.' or '..'"}function It(e,t){let n=0;for(;n<e.length&&e[n]===t[n];)n++;return(e.codePointAt(
+n)??-1)-(t.codePointAt(n)??-1)}function Vr(e){return/^(?! )[ -~]{0,254}[!-~]$/.test(e)}var lo,ge=q(()=>{"use strict";Ot();
+lo=1024});function dn(e){let t=e.string(),n=Gr(t);return P(n===void 0,`a path is not allowed, because ${n}`),t}function un(e,t){let n=t[e.
+uleb()],o=e.u32(),r=e.u32();return P(n!==void 0,"a place names a blob that is not listed"),P(r>0&&r<=fo,"a place is empt\
+y or longer than 4 MiB"),P(o+r<=n.size,"a place ends outside its blob"),{blobId:n.blobId,offset:o,length:r}}var fo,cn,ho=q(
+()=>{"use strict";Z();ge();fo=4<<20,cn=4096});function Yr(e,t,n){let{blobs:o,files:r}=Rt.whole(e,i=>{let a=i.vector(()=>Aa(t,i.blobId())),c=i.uleb();return P(c>0&&c<=
+cn,`a page has ${c} files`),{blobs:a,files:Array.from({length:c},()=>Ta(i,a))}});P(Wt(o,(i,a)=>he(i.blobId,a.blobId)),"t\
+he blobs of a page are out of order"),P(Sa(r).length===o.length,"a page lists a blob that it does not use"),P(Wt(r,(i,a)=>It(
+i.path,a.path)),"the files of a page are out of order"),P(ht(r,0).path===ht(t.pages,n).firstPath,"a page does not start \
+with its first path");let s=t.pages[n+1];return P(!s||It(ht(r,r.length-1).path,s.firstPath)<0,"a page reaches into the n\
+ext"),r}function Sa(e){return[...new Set(e.flatMap(t=>t.chunks.map(n=>n.blobId)))].sort(he)}function Aa(e,t){let n=e.blobs.
+get(t);return P(n!==void 0,"a page uses a blob that the root does not list"),n}function Ta(e,t){let n=dn(e),o=e.string(),
+r=e.u53(),s=e.hash(),i=e.vector(()=>un(e,t)),a=i.map(c=>({...c,sha256:i.length>1?e.hash():s}));return P(Vr(o),"a content\
+ type is not 1 to 255 printable ASCII characters without a space at either end"),P(r===Ht(a,c=>c.length),"the size of a \
+file is not that of its chunks"),P(r>0||s===Ea,"an empty file has the hash of other bytes"),{path:n,contentType:o,size:r,
+sha256:s,chunks:a}}var Ea,zr=q(()=>{"use strict";Et();an();ft();Z();ho();ge();Ea="e3b0c44298fc1c149afbf4c8996fb92427ae41\
+e4649b934ca495991b7852b855"});function Zr(e){return P(String.fromCharCode(...e.subarray(0,po.length))===po,"the blob is not the root of a collection"),
+P(e.length<=ln,"its root is larger than 16 MiB"),Rt.whole(e.subarray(po.length),t=>{let n=t.u8(),o=`it has version ${n},\
+ and this client reads version ${mo}`;if(n>mo)throw new Ut(o);P(n===mo,o);let r=t.u53(),s=t.u53(),i=t.vector(()=>Ba(t)),
+a=t.vector(()=>Oa(t,i));return P(Wt(i,(c,d)=>he(c.blobId,d.blobId)),"the blobs of its root are out of order"),P(Wt(a,(c,d)=>It(
+c.firstPath,d.firstPath)),"its pages are out of order"),P(r>=a.length&&r<=a.length*cn,"its pages cannot hold its number \
+of files"),{fileCount:r,size:s,blobs:new Map(i.map(c=>[c.blobId,c])),pages:a}})}function yo({pages:e},t){let[n,o]=[0,e.length];
+for(;n<o;){let r=n+o>>>1;It(e[r]?.firstPath??"",t)<=0?n=r+1:o=r}return n-1}function Ba(e){let t={blobId:e.blobId(),size:e.
+u32()};return P(t.size>0,"it lists an empty blob"),t}function Oa(e,t){let n=dn(e);if(e.bool())return{firstPath:n,content:{
+...un(e,t),sha256:e.hash()}};let r=e.bytes();return P(r.length>0&&r.length<=fo,"a page is empty or larger than 4 MiB"),{
+firstPath:n,content:r}}var ln,po,mo,Xr=q(()=>{"use strict";Et();an();ft();Z();ho();ge();ln=16<<20,po="WCOL",mo=1});var Ra,ie,bo=q(()=>{"use strict";Et();Dr();Wr();Ot();Je();ft();Z();Ln();zr();ge();Xr();Ra=16,ie=class e{collectionId;root;#t;#n=new Map;constructor(t,n,o){
+this.#t=t,this.collectionId=n,this.root=o}static async open(t,n,o,r){let s=[];for await(let c of uo(t.gateway,Xo(n),{start:0,
+end:ln+1},r))s.push(c);let i=Bt(s);if(!o&&i.length<=ln&&!await qr(t,n,i,r))throw await t.findCompactBlob(n,r)?new E("Inv\
+alidCollection",`Blob ${n} is compact or balanced, so it is not the root of a collection.`):Hr(n);let a=kt("InvalidColle\
+ction",`Collection ${n}`,()=>Zr(i));return new e(t.gateway,n,a)}async findFile(t,n){let o=yo(this.root,t);return o<0?void 0:
+(await this.#e(o,n)).find(r=>r.path===t)}async*listFiles(t,n){let{pages:o,fileCount:r,size:s}=this.root,i={files:r,bytes:s};
+for(let a=Math.max(yo(this.root,t),0);a<o.length;a++){let{firstPath:c}=ht(o,a);if(It(c,t)>0&&!c.startsWith(t))return;let d=await this.#e(
+a,n);i.files-=d.length,i.bytes-=Ht(d,l=>l.size),this.check(()=>P(i.files>=0&&i.bytes>=0,"its pages have more files or by\
+tes than its root says")),yield*d.filter(l=>l.path.startsWith(t))}this.check(()=>P(t!==""||i.files+i.bytes===0,"its page\
+s have fewer files or bytes than its root says"))}async readChunk({blobId:t,offset:n,length:o,sha256:r},s){let i=await _e(
+uo(this.#t,t,{start:n,end:n+o},s));if(i.length===o&&await Pr(i)===r)return i;let a=`Bytes ${n} to ${n+o} of blob ${t}`;throw new E(
+"VerificationFailed",`${a} do not have the SHA-256 that collection ${this.collectionId} lists.`)}check(t){return kt("Inv\
+alidCollection",`Collection ${this.collectionId}`,t)}async#e(t,n){n?.throwIfAborted();let o=this.#n.get(t)??await this.#o(
+t,n);return this.#n.delete(t),this.#n.set(t,o),this.#n.size>Ra&&this.#n.delete(ht([...this.#n.keys()],0)),o}async#o(t,n){
+let{content:o}=ht(this.root.pages,t),r=o instanceof Uint8Array?o:await this.readChunk(o,n);return this.check(()=>Yr(r,this.
+root,t))}}});function fn(e){return e.slice(0,wo).join(", ")+(e.length>wo?` and ${e.length-wo} more`:"")}var Kr,wo,Ia,hn,Qr=q(()=>{"us\
+e strict";Tt();Z();St();bo();Kr=451,wo=10,Ia=I({blobs:nt(me)}),hn=class{#t;#n;#e;#o=[];#s=[];#r=new Set;constructor(t,n,o){
+this.#t=t,this.#n=n,this.#e=o}async plan(t){let{packs:n,manifest:o}=await this.#c(this.#n);this.#r=new Set(n);for(let s of n.
+length>0?t:[]){let i=await this.#u(s);i?.packs.some(a=>this.#r.has(a))&&this.#o.push(i)}let r=new Set(this.#o.flatMap(s=>s.
+packs));return o&&await this.#l(o,r),[...this.#r].filter(s=>!r.has(s))}async reportSurvivors(){let t=[...this.#r,this.#n],
+o=(await se(this.#t.gateway,t,void 0,this.#e).catch(c=>{if(!(c instanceof E))throw c;return this.#t.warn(`The collection\
+ is deleted, but what stays readable is unknown. ${c.message}`),[]})).filter(c=>c.endEpoch!==void 0).map(c=>c.blobId);if(o.
+length===0)return;let r=this.#a(new Set(o)).map(c=>c.path),s=this.#o.map(c=>c.id),i=r.length===0?`the blobs ${fn(o)}`:fn(
+r),a=s.length===0?"Other copies of the blobs exist.":`Packs are shared with ${fn(s)}.`;this.#t.warn(`Still readable, in \
+whole or in part: ${i}. ${a}`)}#a(t){return this.#s.filter(n=>n.chunks.some(o=>t.has(o.blobId)))}async#c(t){try{let n=await ie.
+open(this.#t,t,this.#t.trusts({}),this.#e);return{id:t,packs:[...n.root.blobs.keys()],manifest:n}}catch(n){if(n instanceof
+E&&n.status===Kr)return{id:t,packs:await this.#d(t)};throw n}}async#d(t){try{let{blobs:n}=await this.#t.gateway.get(`v1/\
+blocked-collections/${t}`,{},Ia,this.#e);return n.filter(o=>o!==t)}catch(n){if(!Ft(n,"Refused")&&!Ft(n,"NotFound"))throw n;
+if(t!==this.#n&&n.status!==Kr){let r=`Nothing was deleted: collection ${t} may share blobs with it. It is blocked, and i\
+ts packs are unknown.`;throw new E("Refused",`${r} Delete it first, or use another gateway.`)}let o=t===this.#n?"They st\
+ay until they expire.":`It loses any that it shares with ${this.#n}.`;return this.#t.warn(`Collection ${t} is blocked, a\
+nd its packs are unknown. ${o}`),[]}}async#u(t){try{return await this.#c(t)}catch(n){if(Ft(n,"InvalidCollection")&&!(n.cause instanceof
+Ut))return;if(!Ft(n,"NotFound"))throw n;await this.#t.confirm(t,"missing",this.#e,o=>o.status!=="certified");return}}async#l(t,n){
+try{for await(let r of t.listFiles("",this.#e))this.#s.push(r);let o=[];for(let r of this.#a(n))await this.#f(r)||o.push(
+r.path);if(o.length===0)return;this.#t.warn(`Shared packs still hold bytes of removed, renamed or changed files: ${fn(o)}\
+.`)}catch(o){if(!(o instanceof E))throw o;this.#t.warn(`The report of files that stay readable may be incomplete. ${o.message}`)}}async#f(t){
+for(let{manifest:n}of this.#o)if(!n||(await n.findFile(t.path,this.#e))?.sha256===t.sha256)return!0;return!1}}});function mn(e,t){let n=new Uint8Array(32);crypto.getRandomValues(n.subarray(0,16));let o=e.maxFee??t??0n;return t===void 0||
+o<pn?{...e,salt:n}:{...e,maxFee:o-new DataView(n.buffer).getBigUint64(0)%(o/100n)}}var pn,xo=q(()=>{"use strict";pn=1000000n});var es={};fi(es,{formatDigest:()=>Ee,signAndSend:()=>Ca});async function Ca(e,t,n,o,r){let{gateway:s,options:i}=e,a=ee(t);
+for(let c=1;;c++){let[{networkId:d,calendar:l},{fees:h}]=await Promise.all([e.getState(r),oe(s,r)]),p=await re(s,a,o,r);
+if(!p?.balance){let S="On a development network, `walrus get-wal` supplies some.";throw new E("Refused",`Account ${a} ha\
+s no WAL. ${S}`,{reason:"EInsufficientBalance"})}Ue(p.balance,n.staked,h);let m={networkId:d,sender:a,nonce:p.nonce,expiryEpoch:l.
+epoch+1,maxFee:i.maxFee},w=await n.sign(mn(m,h?.defaultMaxFee),t);try{return{digest:w.digest,...await Ma(e,w,m,r)}}catch(S){
+if(!(S instanceof E&&S.reason==="EWrongNonce"&&!S.mayHavePaid)||c>=ka)throw S}await Le(Math.random()*Math.min(20<<c,500),
+r)}}async function Ma({gateway:e,options:t},{bytes:n,digest:o},r,s){let i=!1;try{return await e.retries(s).run(async()=>{
+s?.throwIfAborted();try{let c=await(await e.send("v1/ledger/transactions",{method:"POST",headers:$a,body:n,signal:s})).bytes(
+Na);return kt("VerificationFailed","The gateway's response",()=>Fa(c,o))}catch(a){throw i||=!ts(a),a}})}catch(a){throw i?
+Ua(Ee(o),r,a):(a instanceof E&&(a.mayHavePaid=a.reason==="EWrongNonce"?!t.trustGateway:t.trustedGenesis!==void 0),a)}}function Ee(e){
+let t="";for(let n=BigInt(`0x${e.toHex()}`);n>0n;n/=58n)t=La.charAt(Number(n%58n))+t;return"1".repeat([...e,1].findIndex(
+n=>n!==0))+t}function ts(e){if(!(e instanceof E)||!e.reason||e.reason==="EExpiredTransaction")return!1;let t=e.status??0;
+return e.reason==="LEDGER_JOURNAL_FULL"||t>=400&&t<500&&t!==408}function Ua(e,{nonce:t,expiryEpoch:n},o){let r=o instanceof
+E?o:void 0,i=ts(o)||r?.reason==="EExpiredTransaction"||!(o instanceof Error)?"":`${o.message.replace(/\.$/,"")}. `,a=`Th\
+e outcome of transaction ${e} is unknown. ${i}It may have taken effect, or may still do so. An unchanged balance, or "no\
+t found" at /ledger/transactions/${e} in the dashboard, proves nothing until the account's nonce is above ${t} or epoch ${n}\
+ has ended.`,c=new E(r?.code??"Unavailable",a,{cause:o,reason:"OUTCOME_UNKNOWN"});return c.mayHavePaid=!0,c}function Fa(e,t){
+let n=new Rt(e);return P(n.hash()===t.toHex(),"it is about another transaction"),{height:n.u53(),reason:n.option(()=>n.string())}}
+var ka,Na,$a,La,Eo=q(()=>{"use strict";an();Z();Cn();Kt();ne();St();xo();ka=16,Na=4<<20,$a={"Content-Type":"application/\
+octet-stream",Accept:"application/octet-stream"},La="123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"});Z();Tt();Z();Ln();var wi=16<<20,gi=65536,xi=500,Ei=I({error:I({message:z,details:nt(I({reason:M(z)}))})}),ke=class{status;headers;#t;#n;#e;constructor(t,n,o){
+this.status=t.status,this.headers=t.headers,this.#t=t.body,this.#n=n,this.#e=o}async*parts(){let t=this.#t?.getReader(),
+n=!1;try{for(;t;){let{done:o,value:r}=await this.#n.wait(()=>t.read(),this.#e);if(o)break;yield r}n=!0}finally{this.#n.end(
+n)}}bytes(t){return _e(this.parts(),t)}async json(t){let n=new TextDecoder().decode(await this.bytes(wi));return kt("Ver\
+ificationFailed","The gateway's response",()=>At(n,t))}discard(){this.#n.end(!1)}async toError(){let{message:t,reason:n}=Si(
+await this.#o()),o=Number(this.headers.get("Retry-After")),r=t.slice(0,xi).replace(/\p{Cc}+/gu," ").trim();return n==="N\
+OT_FOUND"?new E("Refused",`The gateway lacks a route, and may need a newer release: ${r}`,{status:this.status,reason:n}):
+new E(Ai(this.status),`The gateway returned ${this.status}${r&&`: ${r}`}`,{status:this.status,reason:n,retryAfter:o>0?1e3*
+o:void 0})}async#o(){let t=new TextDecoder,n="";for await(let o of this.parts())if(n+=t.decode(o,{stream:!0}),n.length>gi)
+break;return n}};function Si(e){try{let{error:t}=At(e,Ei);return{message:t.message,reason:t.details[0]?.reason}}catch(t){
+if(t instanceof mt)return{message:e};throw t}}function Ai(e){return e===404?"NotFound":e===402?"PaymentRequired":[408,429,
+500,502,503,504].includes(e)?"Unavailable":"Refused"}Z();var Ti=2**31-1,Ne=class{#t=new AbortController;#n;#e;#o=()=>this.#t.abort();constructor(t,n){n?.throwIfAborted(),this.#n=
+t,this.#e=n,n?.addEventListener("abort",this.#o)}get signal(){return this.#t.signal}async wait(t,n){let o=setTimeout(this.#o,
+Math.min(n,Ti));try{return this.#e?.throwIfAborted(),await t()}catch(r){let s=this.signal.aborted?`sent nothing for ${n}\
+ ms`:`is unreachable or broke the connection: ${er(r)}`;throw this.end(!1),this.#e?.throwIfAborted(),new E("Unavailable",
+`The gateway at ${this.#n} ${s}.`,{cause:r})}finally{clearTimeout(o)}}end(t){this.#e?.removeEventListener("abort",this.#o),
+t||this.#o()}};function er(e){return e instanceof Error?(e.cause===void 0?"":er(e.cause))||e.message:String(e)}Cn();var Ri=4<<20,Vt=class{maxAttempts;url;#t;#n;#e;constructor(t,n){this.url=Ii(t),this.maxAttempts=n.maxAttempts??4,this.#t=
+n.retryDelay??1e3,this.#n=n.timeout??1e5,this.#e=(o,r)=>(n.fetch??fetch)(o,r),gt("maxAttempts",this.maxAttempts,1),gt("r\
+etryDelay",this.#t,0),gt("timeout",this.#n,1)}retries(t){return new $e(this.maxAttempts,this.#t,t)}async send(t,n){let o=new URL(
+t,this.url);for(let[l,h]of Object.entries(n.query??{}))h!==void 0&&o.searchParams.set(l,String(h));let r=new Headers(n.headers),
+s=new Ne(this.url.origin,n.signal),i={method:n.method??"GET",headers:r,body:n.body??null,signal:s.signal},a=Math.round(this.#n*
+(1+(n.work??0)/Ri)),c=await s.wait(()=>this.#e(o,i),a),d=new ke(c,s,this.#n);if(!c.ok)throw await d.toError();return d}get(t,n,o,r){
+let s={query:n,headers:{Accept:"application/json"},signal:r};return this.retries(r).run(async()=>(await this.send(t,s)).
+json(o))}};function Ii(e){let t=URL.canParse(e)?new URL(e):void 0;if(t?.protocol!=="http:"&&t?.protocol!=="https:")throw new TypeError(
 `Invalid gateway ${JSON.stringify(e)}: expected a URL that starts with http:// or https://.`);if(t.username||t.password)
 throw new TypeError("A gateway's URL cannot have a user or password. Send them with the fetch option.");return t.pathname.
-endsWith("/")||(t.pathname+="/"),t}function W(e,t,...n){let r=Object.assign(document.createElement(e),t);return r.append(...n),r}function Gt(e,t,n="button"){
-return W("button",{type:"button",className:n,onclick:t},e)}var $e=class{#e=W("div",{});#t=W("p",{className:"wallet-notice",role:"status",tabIndex:-1});constructor(t){t.replaceChildren(
-this.#e,this.#t)}showObstacle(t){this.#e.replaceChildren(W("p",{},t))}showClosed(t,n){let r=W("input",{type:"file",className:"\
-sr"});r.onchange=()=>{let[i]=r.files??[];r.value="",i&&t(i)};let o=W("label",{className:"button filled"},"Open a key fil\
-e",r),s=Gt("Create a key",({detail:i})=>i>1||n());this.#e.replaceChildren(W("p",{},"The key stays in this tab until you \
-close or reload it. It is never sent anywhere."),W("div",{className:"buttons"},o,s))}showOpen(t,n){let r=W("button",{type:"\
-button",className:"link",title:"Copy the address"},"Copy");r.dataset.copy=t,this.#e.replaceChildren(W("p",{},"Address: ",
-W("span",{className:"id"},t),r),W("div",{className:"buttons"},Gt("Close the wallet",n)))}say(t){this.#t.textContent=t}catchFocus(){
-document.activeElement===document.body&&this.#t.focus()}};pt();zt();At();eo();Tt();Ke();ee();var Bt=64,dt=class{#e=new Kt;#t=0;#n=0;#r=0;#s=0n;get staked(){return this.#s}reserveSpace(t,n){return this.#o(
-10).u64(t).u32(n),this.#n++}registerBlob(t,n,r,o,s){return this.#o(20,t).blobId(n).fixed(r).u64(o).u8(Oo).bool(s),this.#n++}extendBlob(t,n){
-this.#o(22,t).u32(n),this.#r++}deleteBlob(t){this.#o(24,t)}burnBlob(t){this.#o(25,t)}setAttribute(t,n,r){this.#o(29,t).string(
-n).string(r)}shareBlob(t){return this.#o(32,t),this.#n++}fundSharedBlob(t,n){this.#o(33,t).u64(n)}stake(t,n){return this.#o(
-90,t).u64(n),this.#s+=n,this.#n++}requestWithdrawal(t){this.#o(91,t)}withdrawStake(t){this.#o(92,t)}voteWithStake(t,n,r){
-this.#o(119,t).objectId(n).bool(r)}toBytes({networkId:t,sender:n,nonce:r,expiryEpoch:o,maxFee:s,salt:i}){let a=s!==void 0&&
-this.#r===this.#t,c=i!==void 0&&this.#t<Bt&&!a,f=new Kt().u8(s===void 0?1:2);return f.objectId(t).objectId(n).u64(r).u32(
-o),f.uleb(this.#t+Number(c)).fixed(this.#e.toBytes()),c&&f.uleb(115).fixed(i),(s===void 0?f:f.u64(s)).toBytes()}async sign(t,n){
-let r=this.toBytes(t),o=Xe(Ht("walrus-cloud/tx/1"),r),s=await n.sign(o);if(s.length!==64)throw new TypeError(`The signer\
- returned ${s.length} bytes, but an Ed25519 signature has 64.`);let i=new Kt().fixed(r).u8(kt).fixed(s).fixed(n.getPublicKey().
-toRawBytes()).toBytes();return{digest:o,bytes:i}}#o(t,n){this.#t++;let r=this.#e.uleb(t);return n===void 0?r:typeof n=="\
-string"?r.u8(0).objectId(n):r.u8(1).u16(n)}};zt();var Ui=10000000n;function Ro(e){let[,t,n=""]=/^(\d{1,10})(?:\.(\d{1,9}))?$/.exec(e.trim())??[];return t===void 0?void 0:
-BigInt(t+n.padEnd(9,"0"))}function ne(e){let t=(e%Vt).toString().padStart(9,"0").replace(/0+$/,"");return`${e/Vt}${t&&`.${t}`}`}
-function yt(e){return e<Ui?`${e.toLocaleString("en-US")} FROST`:`${ne(e)} WAL`}Pt();var Fi=P({activation:G(et),leaves:G(et),payout:G(J)}),Di=P({reason:G(tt),cost:P({storage:J,write:J,other:J}),events:nt(
-P({fields:Fi}))});async function Qe(e,t,n){let r={"Content-Type":"application/octet-stream",Accept:"application/json"};return(await e.
-send(`v1/ledger/${t}`,{method:"POST",headers:r,body:n})).json(Di)}function Je({events:e},t){return e.map(n=>n.fields[t]).
-find(n=>n!==void 0)}var Kn="application/vnd.walrus.collection",Qn="application/vnd.walrus.collection-part";function Jn(e){return e.contentType===
-Kn||e.contentType===Qn}function qi(e){return e.toSorted((t,n)=>n.endEpoch-t.endEpoch)[0]}function tn(e,t){return qi((e.owned??
-[]).filter(n=>Jn(n)&&!(t&&n.deletable)))}function tr(e,{permanent:t,hasAccount:n}){let r=n||t?void 0:e.endEpoch,o=[tn(e,
-t)?.endEpoch,e.permanentEndEpoch,e.kept?.fundedUntilEpoch,r];return Math.max(...o.map(s=>s??0))}Q();At();pt();var Hi="walrus-site",Wi="walrus-site-previous";var Gi="walrus-site-name";function Vi(e){return/^(?!-)[a-z0-9-]{0,62}[a-z0-9]$/.test(e)}function en(e){let t=(r,o)=>o(e.
-get(r)??"")?e.get(r):void 0,n=t(Hi,Ut);if(n!==void 0)return{collectionId:n,previousCollectionId:t(Wi,Ut),name:t(Gi,Vi)}}async function Io(e,t,n,r){let o=new Set;for await(let{id:s,attributes:i}of Pn(e.gateway,"sites",t,r)){let a=en(i);if(a?.
-collectionId===n)throw new B("Refused",`The site ${a.name??s} shows collection ${n}. Move or delete the site first.`);a&&
-o.add(a.collectionId)}for await(let s of Pn(e.gateway,"collections",t,r))o.add(s.blobId);return o.delete(n),o}Et();Fo();cr();At();pt();var fr;async function Do(e,t,n){fr??=sa(n);let r=new(await fr).BlobEncoder(t),o;try{[o]=r.compute_metadata(e)}catch(s){
+endsWith("/")||(t.pathname+="/"),t}function or(){let e=[];document.addEventListener("focusin",t=>{!(t.target instanceof Element)||t.target.closest("dialog")||
+(e=t.target.closest(".wallet")?t.composedPath().filter(n=>n instanceof HTMLElement):[])}),new MutationObserver(()=>{if(e[0]?.
+isConnected!==!1||document.activeElement!==document.body)return;let t=e.find(n=>n.isConnected&&n.matches("article, secti\
+on"));e=[],t?.setAttribute("tabindex","-1"),t?.focus({preventScroll:!0})}).observe(document.body,{childList:!0,subtree:!0})}function $(e,t,...n){let o=Object.assign(document.createElement(e),t);return o.append(...n),o}function Yt(e,t,n="button"){
+return $("button",{type:"button",className:n,onclick:({detail:o})=>o>1||t()},e)}var Ce=class{#t=$("div",{});#n=$("p",{className:"wallet-notice",role:"status"});#e;constructor(t){this.#e=t,t.replaceChildren(
+this.#t,this.#n)}get networkId(){return this.#e.getAttribute("data-network")??""}get serverAccounts(){return this.#e.getAttribute(
+"data-servers")?.split(" ")??[]}showObstacle(t){this.#t.replaceChildren($("p",{},t))}showClosed(t,n){let o=$("input",{type:"\
+file",className:"sr"});o.onchange=()=>{let[i]=o.files??[];o.value="",i&&t(i)};let r=$("label",{className:"button filled"},
+"Open a key file",o),s=Yt("Create a key",n);this.#t.replaceChildren($("p",{},"The key stays in this tab until you close \
+or reload it. It is never sent anywhere."),$("div",{className:"buttons"},r,s))}showOpen(t,n){let o=$("button",{type:"but\
+ton",className:"link",title:"Copy the address"},"Copy");o.dataset.copy=t,this.#t.replaceChildren($("p",{},"Address: ",$(
+"span",{className:"id"},t),o),$("div",{className:"buttons"},Yt("Close the wallet",n)))}say(t){this.#n.textContent=t}};ft();Z();Zt();Kt();Et();cr();Ot();Je();ne();var tn=64;function en(e,t){return Pe(e,Math.floor((tn-1)/t))}var dt=class{#t=new Qt;#n=0;#e=0;#o=0;#s=0n;get staked(){
+return this.#s}reserveSpace(t,n){return this.#r(10).u64(t).u32(n),this.#e++}registerBlob(t,n,o,r,s){return this.#r(20,t).
+blobId(n).fixed(o).u64(r).u8(_r).bool(s),this.#e++}extendBlob(t,n){this.#r(22,t).u32(n),this.#o++}deleteBlob(t){this.#r(
+24,t)}burnBlob(t){this.#r(25,t)}setAttribute(t,n,o){this.#r(29,t).string(n).string(o)}shareBlob(t){return this.#r(32,t),
+this.#e++}fundSharedBlob(t,n){this.#r(33,t).u64(n)}stake(t,n){return this.#r(90,t).u64(n),this.#s+=n,this.#e++}requestWithdrawal(t){
+this.#r(91,t)}withdrawStake(t){this.#r(92,t)}voteWithStake(t,n,o){this.#r(119,t).objectId(n).bool(o)}toBytes({networkId:t,
+sender:n,nonce:o,expiryEpoch:r,maxFee:s,salt:i}){let a=s!==void 0&&this.#o===this.#n,c=i!==void 0&&this.#n<tn&&!a,d=new Qt().
+u8(s===void 0?1:2);return d.objectId(t).objectId(n).u64(o).u32(r),d.uleb(this.#n+Number(c)).fixed(this.#t.toBytes()),c&&
+d.uleb(115).fixed(i),(s===void 0?d:d.u64(s)).toBytes()}async sign(t,n){let o=this.toBytes(t),r=Qe(Gt("walrus-cloud/tx/1"),
+o),s=await n.sign(r);if(s.length!==64)throw new TypeError(`The signer returned ${s.length} bytes, but an Ed25519 signatu\
+re has 64.`);let i=new Qt().fixed(o).u8(Lt).fixed(s).fixed(n.getPublicKey().toRawBytes()).toBytes();return{digest:r,bytes:i}}#r(t,n){
+this.#n++;let o=this.#t.uleb(t);return n===void 0?o:typeof n=="string"?o.u8(0).objectId(n):o.u8(1).u16(n)}};async function kr(e,t,n,o){if(n<zt)throw new RangeError(`A stake must be at least 1 WAL. The amount is ${at(n>0n?n:0n)}.`);
+let r=t.startsWith("0x")?qt(t):(await Xt(e,o)).find(({name:i})=>i===t)?.id;if(r===void 0)throw new E("NotFound",`There i\
+s no storage node ${JSON.stringify(t)}.`);let s=new dt;return{transaction:s,created:s.stake(r,n),warnings:await ar(e,r,o)}}
+async function Nr(e,{address:t,height:n},o,r,s){let i=qt(o),a=(await ir(e,n,s)).find(p=>p.id===i);if(!a)throw new E("Not\
+Found",`Proposal ${i} is not open. Voting ends with the epoch of a proposal.`);let d=(await Me(e,t,n,s)).filter(({canVote:p,
+votes:m})=>p&&m.every(w=>w.proposal!==i)),[l,...h]=en(d,1).map(p=>ta(p,i,r));if(!l)throw new E("Refused",`Account ${t} h\
+as no active stake that has not voted on this proposal.`);return{proposal:a,ballots:[l,...h]}}function ta(e,t,n){let o=new dt;
+for(let r of e)o.voteWithStake(r.id,t,n);return{transaction:o,principal:e.reduce((r,s)=>r+s.principal,0n)}}ft();Zt();Kt();St();Tt();Z();var da=I({activation:M(V),leaves:M(V),payout:M(et)}),Mr={height:V,reason:M(z),cost:I({storage:et,write:et,other:et})},
+ua=I({...Mr,events:nt(I({fields:da}))}),la=I({receipt:M(I(Mr)),oldest:V,hasOlder:it});async function Ur(e,t,n){try{for(let o;;){
+let{receipt:r,oldest:s,hasOlder:i}=await e.get(`v1/ledger/transactions/${t}`,{from:n,before:o},la,void 0);if(r)return r;
+if(s<=n)return"absent";if(!i||s>=(o??1/0))return"unknown";o=s}}catch(o){if(o instanceof E&&(!o.isTransient||o.reason==="\
+EVENTS_UNREADABLE"))return"unknown";throw o}}async function nn(e,t,n){let o={"Content-Type":"application/octet-stream",Accept:"\
+application/json"};return(await e.send(`v1/ledger/${t}`,{method:"POST",headers:o,body:n})).json(ua)}function on({events:e},t){
+return e.map(n=>n.fields[t]).find(n=>n!==void 0)}var so="application/vnd.walrus.collection",io="application/vnd.walrus.collection-part";function ao(e){return e.contentType===
+so||e.contentType===io}function fa(e){return e.toSorted((t,n)=>n.endEpoch-t.endEpoch)[0]}function rn(e,t){return fa((e.owned??
+[]).filter(n=>ao(n)&&!(t&&n.deletable)))}function co(e,{permanent:t,hasAccount:n}){let o=n||t?void 0:e.endEpoch,r=[rn(e,
+t)?.endEpoch,e.permanentEndEpoch,e.kept?.fundedUntilEpoch,o];return Math.max(...r.map(s=>s??0))}Z();St();ft();var ha="walrus-site",pa="walrus-site-previous";var ma="walrus-site-name";function ya(e){return/^(?!-)[a-z0-9-]{0,62}[a-z0-9]$/.test(e)}function sn(e){let t=(o,r)=>r(e.
+get(o)??"")?e.get(o):void 0,n=t(ha,Dt);if(n!==void 0)return{collectionId:n,previousCollectionId:t(pa,Dt),name:t(ma,ya)}}async function Fr(e,t,n,o){let r=new Set;for await(let{id:s,attributes:i}of ro(e.gateway,"sites",t,o)){let a=sn(i);if(a?.
+collectionId===n)throw new E("Refused",`The site ${a.name??s} shows collection ${n}. Move or delete the site first.`);a&&
+r.add(a.collectionId)}for await(let s of ro(e.gateway,"collections",t,o))r.add(s.blobId);return r.delete(n),r}Et();Qr();bo();St();ft();var go;async function Jr(e,t,n){go??=ja(n);let o=new(await go).BlobEncoder(t),r;try{[r]=o.compute_metadata(e)}catch(s){
 let i="Publish large files as a collection, or set trustGateway.";throw new RangeError(`Cannot compute the blob id of ${e.
-length} bytes (${String(s)}). ${i}`,{cause:s})}return r.free(),fe(Uint8Array.from(o))}async function sa(e){try{let t=await import("@mysten/walrus-wasm"),
-n=async r=>t.default(r===void 0?void 0:{module_or_path:r});return await n(e).catch(r=>{let o=e===void 0&&ia();if(!o)throw r;
-return n(o)}),t}catch(t){fr=void 0;let n="Serve @mysten/walrus-wasm/web/walrus_wasm_bg.wasm, and pass its address as was\
-mUrl.";throw new Error(`Cannot load the WebAssembly that checks blob ids (${String(t)}). ${n}`,{cause:t})}}function ia(){
+length} bytes (${String(s)}). ${i}`,{cause:s})}return o.free(),fe(Uint8Array.from(r))}async function ja(e){try{let t=await import("@mysten/walrus-wasm"),
+n=async o=>t.default(o===void 0?void 0:{module_or_path:o});return await n(e).catch(o=>{let r=e===void 0&&va();if(!r)throw o;
+return n(r)}),t}catch(t){go=void 0;let n="Serve @mysten/walrus-wasm/web/walrus_wasm_bg.wasm, and pass its address as was\
+mUrl.";throw new Error(`Cannot load the WebAssembly that checks blob ids (${String(t)}). ${n}`,{cause:t})}}function va(){
 let e=/^(.*\/node_modules\/)\.vite\/deps\//.exec(import.meta.url)?.[1];return e&&`${e}@mysten/walrus-wasm/web/walrus_was\
-m_bg.wasm`}pt();Q();Q();var aa=7*864e5,ca=864e13,ge=class{now;epoch;maxEpochs;#e;#t;constructor(t){this.now=t.now,this.epoch=t.epoch,this.maxEpochs=
-t.maxEpochs,this.#e=t.nextStart,this.#t=t.epochDuration}startOf(t){return new Date(Math.min(this.#e+(t-this.epoch-1)*this.#t,
-ca))}endFor(t){if(!(t instanceof Date)||Number.isNaN(t.getTime()))throw new TypeError(`Invalid time: ${String(t)} is not\
- a valid Date.`);if(t.getTime()<=this.now)throw new B("Refused",`${t.toISOString()} is not after the network's time, ${new Date(
-this.now).toISOString()}.`);return this.epoch+1+Math.ceil(Math.max(t.getTime()-this.#e,0)/this.#t)}epochsOf(t){let n=Math.
-min(1+Math.ceil(aa/this.#t),this.maxEpochs);return(this.endAfter(this.epoch,t)??this.epoch+n)-this.epoch}endAfter(t,{epochs:n,
-expiresOn:r}){if(n!==void 0&&r!==void 0)throw new TypeError("Set only one of epochs and expiresOn.");return n===void 0?r===
-void 0?void 0:this.#n(this.endFor(r)):(gt("epochs",n,1),this.#n(t+n))}#n(t){let n=this.epoch+this.maxEpochs;if(t<=n)return t;
-let r=`This network sells at most ${this.maxEpochs} epochs ahead, until ${this.startOf(n).toISOString()}`;throw new B("R\
-efused",`${r}, not ${t-this.epoch}. Use keep() for a longer time.`)}};At();Et();Q();ee();At();var Vo=new WeakMap,ln=class{address;#e;#t;#n=0;constructor(t,n){this.address=te(n),this.#e=t,this.#t=n}get height(){return this.#n}async getBalance(t){
-return(await Zt(this.#e.gateway,this.address,this.#n,t))?.balance??0n}submit(t,n){let o=(Vo.get(this.#t)??Promise.resolve()).
-then(()=>this.#r(t,n));return Vo.set(this.#t,Promise.allSettled([o]).then(()=>{})),o}async submitEach(t,n,r,o){for(let[s,
-i]of je(t,Math.floor((Bt-1)/n)).entries()){let a=new dt;for(let c of i)r(a,c);try{await this.submit(a,o)}catch(c){throw c instanceof
-B&&(c.mayHavePaid||=s>0),c}}}async#r(t,n){let{signAndSend:r}=await Promise.resolve().then(()=>(Go(),Wo)),{digest:o,height:s,
-reason:i}=await r(this.#e,this.#t,t,this.#n,n);if(this.#n=Math.max(this.#n,s),i===void 0)return o;let a=new B("Refused",
-`The ledger aborted the transaction: ${i}.`,{reason:i});throw a.mayHavePaid=!0,a}};var hn=class{options;gateway;sender;#e;#t;constructor(t,n){if(n.trustGateway&&n.trustedGenesis!==void 0)throw new TypeError(
+m_bg.wasm`}ft();Z();Z();var Pa=7*864e5,_a=864e13,xe=class{now;epoch;maxEpochs;#t;#n;constructor(t){this.now=t.now,this.epoch=t.epoch,this.maxEpochs=
+t.maxEpochs,this.#t=t.nextStart,this.#n=t.epochDuration}startOf(t){return new Date(Math.min(this.#t+(t-this.epoch-1)*this.#n,
+_a))}endFor(t){if(!(t instanceof Date)||Number.isNaN(t.getTime()))throw new TypeError(`Invalid time: ${String(t)} is not\
+ a valid Date.`);if(t.getTime()<=this.now)throw new E("Refused",`${t.toISOString()} is not after the network's time, ${new Date(
+this.now).toISOString()}.`);return this.epoch+1+Math.ceil(Math.max(t.getTime()-this.#t,0)/this.#n)}epochsOf(t){let n=Math.
+min(1+Math.ceil(Pa/this.#n),this.maxEpochs);return(this.endAfter(this.epoch,t)??this.epoch+n)-this.epoch}endAfter(t,{epochs:n,
+expiresOn:o}){if(n!==void 0&&o!==void 0)throw new TypeError("Set only one of epochs and expiresOn.");return n===void 0?o===
+void 0?void 0:this.#e(this.endFor(o)):(gt("epochs",n,1),this.#e(t+n))}#e(t){let n=this.epoch+this.maxEpochs;if(t<=n)return t;
+let o=`This network sells at most ${this.maxEpochs} epochs ahead, until ${this.startOf(n).toISOString()}`;throw new E("R\
+efused",`${o}, not ${t-this.epoch}. Use keep() for a longer time.`)}};St();Z();ne();St();var ns=new WeakMap,yn=class{address;#t;#n;#e=0;constructor(t,n){this.address=ee(n),this.#t=t,this.#n=n}get height(){return this.#e}async getBalance(t){
+return(await re(this.#t.gateway,this.address,this.#e,t))?.balance??0n}submit(t,n){let r=(ns.get(this.#n)??Promise.resolve()).
+then(()=>this.#o(t,n));return ns.set(this.#n,Promise.allSettled([r]).then(()=>{})),r}async submitEach(t,n,o,r){let s=en(
+t,n).map(i=>{let a=new dt;for(let c of i)o(a,c);return a});await this.submitAll(s,r)}async submitAll(t,n){for(let[o,r]of t.
+entries())try{await this.submit(r,n)}catch(s){throw s instanceof E&&(s.mayHavePaid||=o>0),s}}async#o(t,n){let{signAndSend:o}=await Promise.resolve().then(()=>(Eo(),es)),
+{digest:r,height:s,reason:i}=await o(this.#t,this.#n,t,this.#e,n);if(this.#e=Math.max(this.#e,s),i===void 0)return r;let a=new E(
+"Refused",`The ledger aborted the transaction: ${i}.`,{reason:i});throw a.mayHavePaid=!0,a}};var bn=class{options;gateway;sender;#t;#n;constructor(t,n){if(n.trustGateway&&n.trustedGenesis!==void 0)throw new TypeError(
 "Set only one of trustGateway and trustedGenesis.");gt("minHeight",n.minHeight??0,0),gt("maxProofAge",n.maxProofAge??0,0),
-this.options={...n},this.gateway=new Wt(t,this.options),this.sender=n.account&&new ln(this,n.account)}get address(){return this.
-sender?.address}get verifiedHeight(){return this.#e?.height??this.options.minHeight??0}requireSender(){if(!this.sender)throw new TypeError(
+this.options={...n},this.gateway=new Vt(t,this.options),this.sender=n.account&&new yn(this,n.account)}get address(){return this.
+sender?.address}get verifiedHeight(){return this.#t?.height??this.options.minHeight??0}requireSender(){if(!this.sender)throw new TypeError(
 "This client has no account: set the option account.");return this.sender}warn(t){(this.options.onWarning??console.warn)(
-t)}trusts(t){return t.trustGateway??this.options.trustGateway??!1}async getState(t){let n=await this.#n();if(n){let{networkId:h,
-shards:p,epochDuration:m,maxEpochs:x}=n.genesis,{epoch:E,time:g}=await n.prove(Fr,t),I=g.getTime();return{networkId:h,shards:p,
-calendar:new ge({now:I,epoch:E,nextStart:I,epochDuration:m,maxEpochs:x})}}let r=await Yt(this.gateway,t),{networkId:o,epoch:s,
-nShards:i,epochDurationMs:a,maxEpochsAhead:c}=r,f=r.head.time||Date.now(),u=Math.max((r.epochStart??f)+a,f);return this.#t=
-i,{networkId:o,shards:i,calendar:new ge({now:f,epoch:s,nextStart:u,epochDuration:a,maxEpochs:c})}}async getShards(t){return(await this.#n())?.
-genesis.shards??this.#t??(await this.getState(t)).shards}async computeBlobId(t,n){return Do(t,await this.getShards(n),this.
-options.wasmUrl)}async findCompactBlob(t,n){let{CompactBlob:r}=await import("./blobs/compact.ts");return r.find(this.gateway,
-t,await this.getShards(n),n)}async prove(t,n){return(await this.#n())?.prove(t,n)}async confirm(t,n,r,o){let s=await this.
-prove(t,r);if(s&&!o(s))throw new B("VerificationFailed",`The gateway reports blob ${t} as ${n}, but the ledger's proof d\
-oes not show it.`)}async#n(){let t=this.options.trustedGenesis;if(t!==void 0&&!this.#e){let{LightClient:n}=await import("./proofs/light-client.ts");
-this.#e??=new n(this.gateway,t,this.options)}return this.#e}};Q();var Y=class extends Error{},lr="This proposal is closed. Voting ends with the epoch in which a change was proposed.",
-hr="A stake must be at least 1 WAL.",pr="This wallet does not have enough WAL.",wa=new Map([["EStakeBelowThreshold",hr],
-["EInsufficientBalance",pr],["EPoolIsNotActive","This node no longer accepts stake."],["EObjectNotFound","This stake or \
-file no longer exists."],["ENotOwner","This stake or file belongs to another account."],["ENotStaked","The withdrawal of\
- this stake has been requested already."],["EWithdrawDirectly","This stake needs no request. It can be withdrawn at once\
-."],["ENotWithdrawing","This stake has become active, so its withdrawal must be requested first."],["EWithdrawEpochNotRe\
-ached","This stake cannot be withdrawn yet."],["EDuplicateVote","These stakes have voted on this proposal already."],["E\
-StakeNotActive","Only a stake that is active in this epoch can vote."],["EInvalidEpochsAhead","The network does not stor\
-e files for that long. Try fewer epochs."],["EStorageExceeded","The network does not have enough free space."],["EResour\
-ceBounds","This file has expired."],["ENotCertified","The nodes have not confirmed that they hold this file."],["EBlobNo\
-tDeletable","This file was stored as permanent."],["EFeeTooLow","The fee has risen above the limit that you confirmed. T\
-ry again."],["EWrongNonce","Another transaction of this wallet came first, so this one has no effect. Try again."],["EEx\
-piredTransaction","The transaction is too old to be sent. Check below whether it took effect before you repeat it."],["E\
-WrongNetwork","The transaction was signed for another network, so it has no effect here."]]);function oe(e,t){return t&&
-e==="EObjectNotFound"?lr:wa.get(e)??`The ledger refuses this, for the reason ${e}.`}function mr(e){return e instanceof B&&
-e.code==="Refused"&&/^E[A-Z][a-z]/.test(e.reason??"")?e.reason:void 0}function yr(e){let t=mr(e);return t!==void 0?oe(t,
-!1):e instanceof B&&e.isTransient?"The gateway cannot be reached from this browser. Try again later.":e instanceof Error?
-e.message:String(e)}function bt(e){return e.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,t=>`\\u${t.charCodeAt(0).toString(
-16).padStart(4,"0")}`)}function zo(e){return/^[\w./:-]+$/.test(e)?e:`'${bt(e).replaceAll("'","'\\''")}'`}function se(e){
-return`${e.slice(0,6)}\u2026${e.slice(-4)}`}var ga=3e4;function br({id:e,blobId:t,attributes:n}){let r=en(n);if(r)return{collectionId:r.collectionId,siteId:e,subject:`\
-the site ${r.name??se(e)}`};let o=n.get("content-type");if(o===Qn)throw new Y("This is a part of a collection. Extend or\
- delete the whole collection.");return o===Kn?{collectionId:t,siteId:void 0,subject:`the collection ${se(t)}`}:void 0}async function Yo(e,{
-collectionId:t,subject:n},r){let o=Xo(e,[]),{root:s}=await re.open(o,t,!0,void 0),i=await Xt(e.gateway,[...s.blobs.keys(),
-t],e.owner,void 0),a={hasAccount:!0,permanent:tn(ut(i,i.length-1),!0)!==void 0},c=Gr(i.map(x=>tr(x,a))),f=c+r,u=i.filter(
-x=>tr(x,a)<f),h=f-(await o.getState(void 0)).calendar.epoch,p=["collection","extend",t,"--epochs",String(h)],m=new dt;for(let x of u){
-let E=tn(x,a.permanent);if(!E)throw new Y(`A part of ${n} has expired, or is not yours. Publish its files again.`);m.extendBlob(
-E.objectId,f-E.endEpoch)}return Ko(u.length,p),{title:`Extend ${n} by ${Qo(r,"epoch")}?`,transaction:m,command:p,done:`Y\
-ou have extended ${n} until epoch ${f} begins.`,describe:()=>`All its parts then last until epoch ${f} begins. Now the f\
-irst one ends when epoch ${c} begins.`}}function Zo(e,t){let{siteId:n,subject:r}=t;return n===void 0?Ea(e,t):xa(n,r)}function xa(e,t){
+t)}trusts(t){return t.trustGateway??this.options.trustGateway??!1}async getState(t){let n=await this.#e();if(n){let{networkId:h,
+shards:p,epochDuration:m,maxEpochs:w}=n.genesis,{epoch:S,time:g}=await n.prove(zo,t),j=g.getTime();return{networkId:h,shards:p,
+calendar:new xe({now:j,epoch:S,nextStart:j,epochDuration:m,maxEpochs:w})}}let o=await oe(this.gateway,t),{networkId:r,epoch:s,
+nShards:i,epochDurationMs:a,maxEpochsAhead:c}=o,d=o.head.time||Date.now(),l=Math.max((o.epochStart??d)+a,d);return this.#n=
+i,{networkId:r,shards:i,calendar:new xe({now:d,epoch:s,nextStart:l,epochDuration:a,maxEpochs:c})}}async getShards(t){return(await this.#e())?.
+genesis.shards??this.#n??(await this.getState(t)).shards}async computeBlobId(t,n){return Jr(t,await this.getShards(n),this.
+options.wasmUrl)}async findCompactBlob(t,n){let{CompactBlob:o}=await import("./blobs/compact.ts");return o.find(this.gateway,
+t,await this.getShards(n),n)}async prove(t,n){return(await this.#e())?.prove(t,n)}async confirm(t,n,o,r){let s=await this.
+prove(t,o);if(s&&!r(s))throw new E("VerificationFailed",`The gateway reports blob ${t} as ${n}, but the ledger's proof d\
+oes not show it.`)}async#e(){let t=this.options.trustedGenesis;if(t!==void 0&&!this.#t){let{LightClient:n}=await import("./proofs/light-client.ts");
+this.#t??=new n(this.gateway,t,this.options)}return this.#t}};Z();var tt=class extends Error{},Da="This proposal is closed. Voting ends with the epoch in which a change was proposed.",
+So="This wallet does not have enough WAL.",os="The gateway cannot tell whether this transaction took effect. Check the b\
+alance before you repeat it.",qa=new Map([["EStakeBelowThreshold","A stake must be at least 1 WAL."],["EInsufficientBala\
+nce",So],["EPoolIsNotActive","This node no longer accepts stake."],["EObjectNotFound","This stake or file no longer exis\
+ts."],["ENotOwner","This stake or file belongs to another account."],["ENotStaked","The withdrawal of this stake has bee\
+n requested already."],["EWithdrawDirectly","This stake needs no request. It can be withdrawn at once."],["ENotWithdrawi\
+ng","This stake has become active, so its withdrawal must be requested first."],["EWithdrawEpochNotReached","This stake \
+cannot be withdrawn yet."],["EDuplicateVote","These stakes have voted on this proposal already."],["EStakeNotActive","On\
+ly a stake that is active in this epoch can vote."],["EInvalidEpochsAhead","The network does not store files for that lo\
+ng. Try fewer epochs."],["EStorageExceeded","The network does not have enough free space."],["EResourceBounds","This fil\
+e has expired."],["ENotCertified","The nodes have not confirmed that they hold this file."],["EBlobNotDeletable","This f\
+ile was stored as permanent."],["EFeeTooLow","The fee has risen above the limit that you confirmed. Try again."],["EWron\
+gNonce","Another transaction of this wallet came first, so this one has no effect. Check what that one did before you tr\
+y again."],["EExpiredTransaction","The transaction expired before it reached the ledger, so it has no effect."],["EWrong\
+Network","The transaction was signed for another network, so it has no effect here."]]);function ae(e,t){return t&&e==="\
+EObjectNotFound"?Da:qa.get(e)??`The ledger refuses this, for the reason ${e}.`}function wn(e){return e===void 0?"Outcome\
+ unknown":e?"Done":"Not done"}function Ao(e){return e instanceof E&&e.code==="Refused"&&/^E[A-Z][a-z]/.test(e.reason??"")?
+e.reason:void 0}function gn(e){let t=e instanceof E&&e.status!==void 0?Ao(e):void 0;return t!==void 0?ae(t,!1):e instanceof
+E&&e.isTransient?"The gateway cannot be reached from this browser. Try again later.":e instanceof Error?e.message:String(
+e)}function bt(e){return e.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,t=>`\\u${t.charCodeAt(0).toString(16).padStart(
+4,"0")}`)}function rs(e){return/^[\w./:-]+$/.test(e)?e:`'${bt(e).replaceAll("'","'\\''")}'`}function jt(e){return`${e.slice(
+0,6)}\u2026${e.slice(-4)}`}var Ha=3e4;function To({id:e,blobId:t,attributes:n}){let o=sn(n);if(o)return{collectionId:o.collectionId,siteId:e,subject:`\
+the site ${o.name??jt(e)}`};let r=n.get("content-type");if(r===io)throw new tt("This is a part of a collection. Extend o\
+r delete the whole collection.");return r===so?{collectionId:t,siteId:void 0,subject:`the collection ${jt(t)}`}:void 0}async function ss(e,{
+collectionId:t,subject:n},o){let r=as(e,[]),{root:s}=await ie.open(r,t,!0,void 0),i=await se(e.gateway,[...s.blobs.keys(),
+t],e.owner,void 0),a={hasAccount:!0,permanent:rn(ht(i,i.length-1),!0)!==void 0},c=Jo(i.map(w=>co(w,a))),d=c+o,l=i.filter(
+w=>co(w,a)<d),h=d-(await r.getState(void 0)).calendar.epoch,p=["collection","extend",t,"--epochs",String(h)],m=new dt;for(let w of l){
+let S=rn(w,a.permanent);if(!S)throw new tt(`A part of ${n} has expired, or is not yours. Publish its files again.`);m.extendBlob(
+S.objectId,d-S.endEpoch)}return cs(l.length,p),{title:`Extend ${n} by ${ds(o,"epoch")}?`,transaction:m,command:p,done:`Y\
+ou have extended ${n} until epoch ${d} begins.`,describe:()=>`All its parts then last until epoch ${d} begins. Now the f\
+irst one ends when epoch ${c} begins.`}}function is(e,t){let{siteId:n,subject:o}=t;return n===void 0?Ga(e,t):Wa(n,o)}function Wa(e,t){
 let n=new dt;return n.burnBlob(e),{title:`Delete ${t} for good?`,transaction:n,command:["site","delete",e],done:`You hav\
 e deleted ${t}.`,describe:()=>"This destroys the site's address: every link to it stops working, and no new site can get\
- it. This cannot be undone. Its files stay stored as a collection, and nothing is refunded."}}async function Ea(e,{collectionId:t,
-subject:n}){let r=[],o=Xo(e,r),s=await Io(o,e.owner,t,void 0),i=await new dn(o,t,void 0).plan(s),c=(await Xt(e.gateway,[
-...i,t],e.owner,void 0)).flatMap(({owned:h=[]})=>h).filter(h=>h.deletable&&Jn(h));if(c.length===0)throw new Y(`This wall\
-et has no deletable copy of ${n}.`);let f=["collection","delete",t];Ko(c.length,f);let u=new dt;for(let h of c)u.deleteBlob(
-h.objectId);return{title:`Delete ${n} for good?`,transaction:u,command:f,done:`You have deleted ${n}.`,describe:()=>`Thi\
-s destroys your copy of all its files, in ${Qo(c.length,"blob")}, and no site can roll back to it. This cannot be undone\
-, and nothing is refunded. Parts that your other collections need, and copies of others, stay readable.`+r.map(h=>` ${bt(
-h)}`).join("")}}function Xo({gateway:e},t){return new hn(e.url,{trustGateway:!0,maxAttempts:2,timeout:ga,onWarning:n=>t.
-push(n)})}function Ko(e,t){if(e>Bt)throw new Y(`It has too many parts for one transaction. Use the command: walrus ${t.join(
-" ")}`)}function Qo(e,t){return`${e} ${t}${e===1?"":"s"}`}var Aa=new Map([["stake",Sa],["request",Ta],["withdraw",Ba],["vote",Oa],["extend",Ra],["delete",Ia]]);function Jo(e,t){let n=Aa.
-get(e);if(!n)throw new TypeError(`The wallet has no action ${JSON.stringify(e)}.`);return n(t)}async function Sa({gateway:e,
-fields:t}){let n=Ro(t.get("amount")??"");if(n===void 0)throw new Y("Enter an amount of WAL, such as 100 or 1.5.");if(n<Vt)
-throw new Y(hr);let r=(await Le(e)).find(({id:c})=>c===t.get("node"));if(!r)throw new Y("Choose a node.");let o=new dt;o.
-stake(r.id,n);let s=(await Kr(e,r.id)).map(c=>`Warning: ${bt(c)} `),i=/^[A-Za-z][\w.-]*$/.test(r.name),a=`${yt(n)} with ${i?
-r.name:`\u201C${bt(r.name)}\u201D (${se(r.id)})`}`;return{title:`Stake ${a}?`,transaction:o,amount:n,command:["stake","-\
--node",i?r.name:r.id,"--amount",ne(n)],done:`You have staked ${a}.`,describe:c=>`${s.join("")}The stake with node ${se(r.
-id)} earns and votes from epoch ${Je(c,"activation")}. Once it is active, a withdrawal takes up to two epochs.`}}async function ts({
-gateway:e,owner:t,fields:n}){let r=(await jn(e,t,0)).find(({id:o})=>o===n.get("stake"));if(!r)throw new Y("This wallet n\
-o longer has this stake.");return{...r,subject:`${yt(r.principal)} with ${bt(r.nodeName)}`}}async function Ta(e){let{id:t,
-node:n,subject:r}=await ts(e),o=new dt;return o.requestWithdrawal(t),{title:`Request the withdrawal of ${r}?`,transaction:o,
-command:["request-withdraw-stake",n,t],done:`You have requested the withdrawal of ${r}.`,describe:s=>`The stake stays wi\
-th its node until epoch ${Je(s,"leaves")} begins. You can then withdraw it with its rewards. A request cannot be taken b\
-ack.`}}async function Ba(e){let{id:t,subject:n}=await ts(e),r=new dt;return r.withdrawStake(t),{title:`Withdraw the stak\
-e of ${n}?`,transaction:r,command:["withdraw-stake",t],done:`You have withdrawn the stake of ${n}.`,describe:o=>`The wal\
-let receives ${yt(Je(o,"payout")??0n)}.`}}async function Oa({gateway:e,owner:t,fields:n}){let r=(await Xr(e,0)).find(({id:u})=>u===
-n.get("proposal"));if(!r)throw new Y(lr);let o=(await jn(e,t,0)).filter(u=>Zr(u,r.id));if(o.length===0)throw new Y("This\
- wallet has no active stake that has not voted on this proposal.");let s=o.slice(0,Bt),i=n.get("side")==="for"?"for":"ag\
-ainst",a=new dt;for(let u of s)a.voteWithStake(u.id,r.id,i==="for");let c=yt(s.reduce((u,h)=>u+h.principal,0n)),f=o.length>
-s.length?` One transaction holds ${Bt} stakes, so vote again with the others.`:"";return{title:`Vote ${i} \u201C${bt(r.title)}\
-\u201D?`,transaction:a,isVote:!0,command:["vote",r.id,`--${i}`],done:`You have voted ${i} with ${c}.${f}`,describe:()=>`${bt(
-r.details)} Your ${c} count ${i} it, whatever their nodes vote. A vote is final.${f}`}}async function Ra(e){let{gateway:t,
-fields:n}=e,r=n.get("epochs")?.trim()??"";if(!/^[1-9]\d{0,5}$/.test(r))throw new Y("Enter a whole number of epochs.");let o=Bn(
-n.get("object")??""),s=await _n(t,o,void 0),i=br(s);if(i)return Yo(e,i,Number(r));let{blobId:a,storage:c}=s,f=new dt;f.extendBlob(
-o,Number(r));let u=c.endEpoch+Number(r);return{title:`Extend this file by ${r} ${r==="1"?"epoch":"epochs"}?`,transaction:f,
-command:["extend","--blob-obj-id",o,"--epochs-extended",r],done:`The file is now stored until epoch ${u} begins.`,describe:()=>`\
-Blob ${a} then expires when epoch ${u} begins, instead of epoch ${c.endEpoch}.`}}async function Ia(e){let t=Bn(e.fields.
-get("object")??""),n=await _n(e.gateway,t,void 0),r=br(n);if(r)return Zo(e,r);let o=new dt;return o.deleteBlob(t),{title:"\
-Delete this file?",transaction:o,command:["delete","--object-ids",t],done:"You have deleted the file.",describe:()=>`Thi\
+ it. This cannot be undone. Its files stay stored as a collection, and nothing is refunded."}}async function Ga(e,{collectionId:t,
+subject:n}){let o=[],r=as(e,o),s=await Fr(r,e.owner,t,void 0),i=await new hn(r,t,void 0).plan(s),c=(await se(e.gateway,[
+...i,t],e.owner,void 0)).flatMap(({owned:h=[]})=>h).filter(h=>h.deletable&&ao(h));if(c.length===0)throw new tt(`This wal\
+let has no deletable copy of ${n}.`);let d=["collection","delete",t];cs(c.length,d);let l=new dt;for(let h of c)l.deleteBlob(
+h.objectId);return{title:`Delete ${n} for good?`,transaction:l,command:d,done:`You have deleted ${n}.`,describe:()=>`Thi\
+s destroys your copy of all its files, in ${ds(c.length,"blob")}, and no site can roll back to it. This cannot be undone\
+, and nothing is refunded. Parts that your other collections need, and copies of others, stay readable.`+o.map(h=>` ${bt(
+h)}`).join("")}}function as({gateway:e},t){return new bn(e.url,{trustGateway:!0,maxAttempts:2,timeout:Ha,onWarning:n=>t.
+push(n)})}function cs(e,t){if(e>tn)throw new tt(`It has too many parts for one transaction. Use the command: walrus ${t.
+join(" ")}`)}function ds(e,t){return`${e} ${t}${e===1?"":"s"}`}var Va=new Map([["stake",Ya],["request",za],["withdraw",Za],["vote",Xa],["extend",Ka],["delete",Qa]]);function us(e,t){let n=Va.
+get(e);if(!n)throw new TypeError(`The wallet has no action ${JSON.stringify(e)}.`);return n(t)}async function Ya({gateway:e,
+fields:t}){let n=rr(t.get("amount")??"");if(n===void 0)throw new tt("Enter an amount of WAL, such as 100 or 1.5.");let o=(await Xt(
+e)).find(({id:d})=>d===t.get("node"));if(!o)throw new tt("Choose a node.");let{transaction:r,warnings:s}=await kr(e,o.id,
+n),i=s.map(d=>`Warning: ${bt(d)} `).join(""),a=/^[A-Za-z][\w.-]*$/.test(o.name),c=`${at(n)} with ${a?o.name:`\u201C${bt(
+o.name)}\u201D (${jt(o.id)})`}`;return{title:`Stake ${c}?`,transaction:r,command:["stake","--node",a?o.name:o.id,"--amou\
+nt",sr(n)],done:`You have staked ${c}.`,describe:d=>`${i}The stake with node ${jt(o.id)} earns and votes from epoch ${on(
+d,"activation")}. Once it is active, a withdrawal takes up to two epochs.`}}async function ls({gateway:e,owner:t,fields:n}){
+let o=(await Me(e,t,0)).find(({id:r})=>r===n.get("stake"));if(!o)throw new tt("This wallet no longer has this stake.");return{
+...o,subject:`${at(o.principal)} with ${bt(o.nodeName)}`}}async function za(e){let{id:t,node:n,subject:o}=await ls(e),r=new dt;
+return r.requestWithdrawal(t),{title:`Request the withdrawal of ${o}?`,transaction:r,command:["request-withdraw-stake",n,
+t],done:`You have requested the withdrawal of ${o}.`,describe:s=>`The stake stays with its node until epoch ${on(s,"leav\
+es")} begins. You can then withdraw it with its rewards. A request cannot be taken back.`}}async function Za(e){let{id:t,
+subject:n}=await ls(e),o=new dt;return o.withdrawStake(t),{title:`Withdraw the stake of ${n}?`,transaction:o,command:["w\
+ithdraw-stake",t],done:`You have withdrawn the stake of ${n}.`,describe:r=>`The wallet receives ${at(on(r,"payout")??0n)}\
+.`}}async function Xa({gateway:e,owner:t,fields:n}){let o=n.get("side")==="for"?"for":"against",{proposal:r,ballots:s}=await Nr(
+e,{address:t,height:0},n.get("proposal")??"",o==="for"),[{transaction:i,principal:a}]=s,c=at(a),d=s.length>1?" Your stak\
+es do not fit into one transaction, so vote again with the others.":"";return{title:`Vote ${o} \u201C${bt(r.title)}\u201D?`,
+transaction:i,isVote:!0,command:["vote",r.id,`--${o}`],done:`You have voted ${o} with ${c}.${d}`,describe:()=>`${bt(r.details)}\
+ Your ${c} count ${o} it, whatever their nodes vote. A vote is final.${d}`}}async function Ka(e){let{gateway:t,fields:n}=e,
+o=n.get("epochs")?.trim()??"";if(!/^[1-9]\d{0,5}$/.test(o))throw new tt("Enter a whole number of epochs.");let r=qt(n.get(
+"object")??""),s=await oo(t,r,void 0),i=To(s);if(i)return ss(e,i,Number(o));let{blobId:a,storage:c}=s,d=new dt;d.extendBlob(
+r,Number(o));let l=c.endEpoch+Number(o);return{title:`Extend this file by ${o} ${o==="1"?"epoch":"epochs"}?`,transaction:d,
+command:["extend","--blob-obj-id",r,"--epochs-extended",o],done:`The file is now stored until epoch ${l} begins.`,describe:()=>`\
+Blob ${a} then expires when epoch ${l} begins, instead of epoch ${c.endEpoch}.`}}async function Qa(e){let t=qt(e.fields.
+get("object")??""),n=await oo(e.gateway,t,void 0),o=To(n);if(o)return is(e,o);let r=new dt;return r.deleteBlob(t),{title:"\
+Delete this file?",transaction:r,command:["delete","--object-ids",t],done:"You have deleted the file.",describe:()=>`Thi\
 s destroys your copy of blob ${n.blobId}, which cannot be undone. Nothing is refunded. Copies that others have stored st\
-ay readable.`}}var pn=class{closed;#e=W("h2",{id:"wallet-question"},"One moment");#t=W("div",{});#n=W("p",{role:"status"});#r=Gt("Cance\
-l",()=>this.#o.close());#s=W("div",{className:"buttons"},this.#r);#o=W("dialog",{className:"wallet"},this.#e,this.#t,this.#n,
-this.#s);constructor(){this.#o.setAttribute("aria-labelledby",this.#e.id),this.closed=new Promise(t=>this.#o.addEventListener(
-"close",()=>t())).then(()=>this.#o.remove()),document.body.append(this.#o),this.#o.showModal(),this.#r.focus()}ask(t,{effect:n,
-costs:r},o){let s=r.map(([c,f])=>W("div",{},W("dt",{},c),W("dd",{},f))),i=W("button",{type:"button",className:"link",title:"\
-Copy the command"},"Copy");i.dataset.copy=o,this.#e.textContent=t,this.#t.replaceChildren(W("p",{id:"wallet-effect"},n),
-W("dl",{className:"facts"},...s),W("p",{className:"quiet"},"The same with the command:",i),W("pre",{},o)),this.#o.setAttribute(
-"aria-describedby","wallet-effect");let a=new Promise(c=>{let u=Gt("Confirm",({detail:h})=>{h>1||(u.disabled=!0,this.#r.
-textContent="Close",this.#r.focus(),c(!0))},"button filled");this.#s.append(u)});return Promise.race([a,this.closed.then(
-()=>!1)])}showProgress(t){this.#n.textContent=t}showOutcome({isDone:t,text:n}){this.#e.textContent=t===void 0?"Outcome u\
-nknown":t?"Done":"Not done",this.#t.replaceChildren(),this.#o.removeAttribute("aria-describedby"),this.#n.textContent=n,
-this.#r.textContent="Close",this.#s.querySelector(".filled")?.remove()}};Xn();Jt();Jt();function yn(e,t,n=()=>{}){if(!Array.isArray(e))throw new TypeError(`"${t}" expected array, got type=${typeof e}`);for(let r=0;r<
-e.length;r++)n(e[r],`${t}[${r}]`);return e}var at=(e,t,n)=>it(e,t,n),ie=lt;function It(e,t="object"){if(e===null||typeof e!="object"||Array.isArray(e)||ArrayBuffer.isView(e)||Object.prototype.toString.
+ay readable.`}}var xn=class{closed;#t=$("h2",{id:"wallet-question"},"One moment");#n=$("div",{});#e=$("p",{role:"status"});#o=Yt("Cance\
+l",()=>this.#r.close());#s=$("div",{className:"buttons"},this.#o);#r=$("dialog",{className:"wallet"},this.#t,this.#n,this.#e,
+this.#s);constructor(){this.#r.setAttribute("aria-labelledby",this.#t.id),this.closed=new Promise(t=>this.#r.addEventListener(
+"close",()=>t())).then(()=>this.#r.remove()),document.body.append(this.#r),this.#r.showModal(),this.#o.focus()}ask(t,{effect:n,
+costs:o},r){let s=o.map(([c,d])=>$("div",{},$("dt",{},c),$("dd",{},d))),i=$("button",{type:"button",className:"link",title:"\
+Copy the command"},"Copy");i.dataset.copy=r,this.#t.textContent=t,this.#n.replaceChildren($("p",{id:"wallet-effect"},n),
+$("dl",{className:"facts"},...s),$("p",{className:"quiet"},"The same with the command:",i),$("pre",{},r)),this.#r.setAttribute(
+"aria-describedby","wallet-effect");let a=new Promise(c=>{let l=Yt("Confirm",()=>{l.disabled=!0,this.#o.textContent="Clo\
+se",this.#o.focus(),c(!0)},"button filled");this.#s.append(l)});return Promise.race([a,this.closed.then(()=>!1)])}showProgress(t){
+this.#e.textContent=t}showOutcome({isDone:t,text:n}){this.#t.textContent=wn(t),this.#n.replaceChildren(),this.#r.removeAttribute(
+"aria-describedby"),this.#e.textContent=n,this.#o.textContent="Close",this.#s.querySelector(".filled")?.remove()}};Tt();var En="walrus-wallet-sent:",fs="walrus-wallet-sent",Ja=10,hs=I({digest:z,networkId:z,sender:z,time:V,title:z,command:z,
+outcome:M(I({isDone:M(it),text:z,height:M(V)}))});function Sn(e,t){return Object.entries(localStorage).filter(([n])=>n.startsWith(
+En)).map(([,n])=>At(n,hs)).filter(n=>n.networkId===e&&n.sender===t).sort((n,o)=>o.time-n.time)}function ps({networkId:e,
+sender:t},{command:n}){let o=()=>Sn(e,t).filter(s=>s.command===n.join(" ")&&s.outcome?.isDone),r=new Set(o().map(s=>s.digest));
+return()=>o().some(s=>!r.has(s.digest))}function ms(e,{networkId:t,sender:n},{title:o,command:r}){for(let s of Sn(t,n).slice(
+Ja-1))localStorage.removeItem(En+s.digest);ws({digest:e,networkId:t,sender:n,time:Date.now(),title:o,command:r.join(" "),
+outcome:void 0})}function ys(e,t){let n=localStorage.getItem(En+e);n!==null&&ws({...At(n,hs),outcome:t})}function bs(e){
+addEventListener("storage",e),addEventListener(fs,e)}function ws(e){localStorage.setItem(En+e.digest,JSON.stringify(e)),
+dispatchEvent(new Event(fs))}function gs(e){let t=$("h2",{id:"sent"},"Your recent transactions"),n=$("ul",{className:"transactions"},...e.map(tc)),o=$(
+"p",{className:"quiet"},"This list has those that you have sent from this browser.");document.querySelector(".wallet-his\
+tory")?.replaceChildren(...e.length>0?[t,n,o]:[])}function tc({digest:e,time:t,title:n,outcome:o}){let r=o?.isDone===!1?
+"badge bad":"badge",s=$("span",{className:r},o?wn(o.isDone):"Not answered yet"),i=new Date(t).toISOString(),a=$("p",{className:"\
+quiet"},$("time",{dateTime:i},i.slice(0,16).replace("T"," ")));if(o?.height!==void 0||o?.isDone===void 0){let d=`ledger/\
+transactions/${e}${o?.height===void 0?"":`?block=${o.height}`}`;a.append(" \xB7 ",$("a",{className:"id",href:d},jt(e)))}
+let c=o&&!o.isDone?[$("p",{},o.text)]:[];return $("li",{},$("p",{},n.replace(/\?$/,"")," ",s),...c,a)}eo();te();te();function Tn(e,t,n=()=>{}){if(!Array.isArray(e))throw new TypeError(`"${t}" expected array, got type=${typeof e}`);for(let o=0;o<
+e.length;o++)n(e[o],`${t}[${o}]`);return e}var ut=(e,t,n)=>ct(e,t,n),ce=pt;function vt(e,t="object"){if(e===null||typeof e!="object"||Array.isArray(e)||ArrayBuffer.isView(e)||Object.prototype.toString.
 call(e)!=="[object Object]")throw new TypeError(t==="object"?"expected valid options object":`"${t}" expected object, go\
-t type=${typeof e}`);return e}var es=(e,t)=>Object.prototype.hasOwnProperty.call(e,t);function z(e,t){let n=e;if(es(n,t))
-return e[t];if(t in n){for(let r=Object.getPrototypeOf(n);r!==null;r=Object.getPrototypeOf(r))if(es(r,t)){if(r===Object.
-prototype)return;throw new TypeError(`param "${String(t)}" is invalid: expected own property`)}}}function $t(e,t){if(typeof e!=
-"function")throw new TypeError(`"${t}" is invalid: expected function, got ${typeof e}`);return e}var rs=He,wr=(...e)=>Ln(
-...e),os=e=>We(e),xe=Ce,gr=e=>fo(e),mn=BigInt(0),ns=BigInt(1),ja=e=>e?`"${e}" `:"";function mt(e,t=""){if(typeof e!="boo\
-lean")throw new TypeError(ja(t)+"expected boolean, got type="+typeof e);return e}function va(e){if(typeof e=="bigint"){if(!jt(
-e))throw new RangeError("positive bigint expected, got "+e)}else ie(e);return e}function Ee(e,t=""){if(typeof e!="number"){
+t type=${typeof e}`);return e}var xs=(e,t)=>Object.prototype.hasOwnProperty.call(e,t);function X(e,t){let n=e;if(xs(n,t))
+return e[t];if(t in n){for(let o=Object.getPrototypeOf(n);o!==null;o=Object.getPrototypeOf(o))if(xs(o,t)){if(o===Object.
+prototype)return;throw new TypeError(`param "${String(t)}" is invalid: expected own property`)}}}function Ct(e,t){if(typeof e!=
+"function")throw new TypeError(`"${t}" is invalid: expected function, got ${typeof e}`);return e}var Ss=Ge,Bo=(...e)=>Dn(
+...e),As=e=>Ve(e),Se=Fe,Oo=e=>yr(e),An=BigInt(0),Es=BigInt(1),ec=e=>e?`"${e}" `:"";function yt(e,t=""){if(typeof e!="boo\
+lean")throw new TypeError(ec(t)+"expected boolean, got type="+typeof e);return e}function nc(e){if(typeof e=="bigint"){if(!Pt(
+e))throw new RangeError("positive bigint expected, got "+e)}else ce(e);return e}function Ae(e,t=""){if(typeof e!="number"){
 let n=t&&`"${t}" `;throw new TypeError(n+"expected number, got type="+typeof e)}if(!Number.isSafeInteger(e)){let n=t&&`"${t}\
-" `;throw new RangeError(n+"expected safe integer, got "+e)}}function ss(e){if(typeof e!="string")throw new TypeError("hex string expected, got "+typeof e);return e===""?mn:BigInt("\
-0x"+e)}function bn(e){return ss(He(e))}function ae(e){return ss(He(vt(it(e)).reverse()))}function xr(e,t){if(lt(t),t===0)
-throw new Error("zero output length is invalid");e=va(e);let n=t*2,r=e.toString(16);if(r.length>n)throw new RangeError("\
-number is too large");return We(r.padStart(n,"0"))}function is(e,t){return xr(e,t).reverse()}function vt(e){return Uint8Array.from(at(e))}function jt(e){return typeof e=="bigint"&&mn<=e}function Er(e,t,n){return jt(e)&&jt(t)&&jt(n)&&t<=e&&e<n}function Ar(e,t,n,r){
-if(!Er(t,n,r))throw new RangeError("expected valid "+e+": "+n+" <= n < "+r+", got "+t)}function Sr(e){if(e<mn)throw new Error(
-"expected non-negative bigint, got "+e);return e===mn?0:e.toString(2).length}var as=e=>(ie(e,"n"),(ns<<BigInt(e))-ns);function xt(e,t={},n={},r="object"){It(e,r),It(t,"fields"),It(n,"optFields");function o(i,a,c){let f=r==="object"?`param\
- "${String(i)}"`:`"${r}.${String(i)}"`,u;if(!c&&a==="function")u=e[i];else try{u=z(e,i)}catch{throw new TypeError(`${f} \
-is invalid: expected own property`)}if(c&&u===void 0)return;let h=typeof u;if(h!==a||u===null)throw new TypeError(`${f} \
-is invalid: expected ${a}, got ${h}`)}let s=(i,a)=>Object.entries(i).forEach(([c,f])=>o(c,f,a));s(t,!1),s(n,!0)}var st=BigInt(0),Z=BigInt(1),Lt=BigInt(2),fs=BigInt(3),Tr=BigInt(4),us=BigInt(5),_a=BigInt(7),ls=BigInt(8),Pa=BigInt(9),
-Na=BigInt(15),hs=BigInt(16),ka=BigInt("0x10000000000000000");function rt(e,t){if(t<=st)throw new Error("mod: expected po\
-sitive modulus, got "+t);let n=e%t;return n>=st?n:t+n}function $a(e,t,n){if(n<=Z)throw new Error("pow: expected modulus \
+" `;throw new RangeError(n+"expected safe integer, got "+e)}}function Ts(e){if(typeof e!="string")throw new TypeError("hex string expected, got "+typeof e);return e===""?An:BigInt("\
+0x"+e)}function Bn(e){return Ts(Ge(e))}function de(e){return Ts(Ge(_t(ct(e)).reverse()))}function Ro(e,t){if(pt(t),t===0)
+throw new Error("zero output length is invalid");e=nc(e);let n=t*2,o=e.toString(16);if(o.length>n)throw new RangeError("\
+number is too large");return Ve(o.padStart(n,"0"))}function Bs(e,t){return Ro(e,t).reverse()}function _t(e){return Uint8Array.from(ut(e))}function Pt(e){return typeof e=="bigint"&&An<=e}function Io(e,t,n){return Pt(e)&&Pt(t)&&Pt(n)&&t<=e&&e<n}function jo(e,t,n,o){
+if(!Io(t,n,o))throw new RangeError("expected valid "+e+": "+n+" <= n < "+o+", got "+t)}function vo(e){if(e<An)throw new Error(
+"expected non-negative bigint, got "+e);return e===An?0:e.toString(2).length}var Os=e=>(ce(e,"n"),(Es<<BigInt(e))-Es);function xt(e,t={},n={},o="object"){vt(e,o),vt(t,"fields"),vt(n,"optFields");function r(i,a,c){let d=o==="object"?`param\
+ "${String(i)}"`:`"${o}.${String(i)}"`,l;if(!c&&a==="function")l=e[i];else try{l=X(e,i)}catch{throw new TypeError(`${d} \
+is invalid: expected own property`)}if(c&&l===void 0)return;let h=typeof l;if(h!==a||l===null)throw new TypeError(`${d} \
+is invalid: expected ${a}, got ${h}`)}let s=(i,a)=>Object.entries(i).forEach(([c,d])=>r(c,d,a));s(t,!1),s(n,!0)}var st=BigInt(0),K=BigInt(1),Mt=BigInt(2),js=BigInt(3),Po=BigInt(4),vs=BigInt(5),oc=BigInt(7),Ps=BigInt(8),rc=BigInt(9),
+sc=BigInt(15),_s=BigInt(16),ic=BigInt("0x10000000000000000");function ot(e,t){if(t<=st)throw new Error("mod: expected po\
+sitive modulus, got "+t);let n=e%t;return n>=st?n:t+n}function ac(e,t,n){if(n<=K)throw new Error("pow: expected modulus \
 > 1, got "+n);if(typeof t!="bigint")throw new TypeError("invalid exponent: expected bigint, got "+typeof t);if(t<st)throw new Error(
-"invalid exponent, negatives unsupported");if(t===st)return Z;if(t===Z)return e;let r=e%n;if(r<st&&(r+=n),t<ka){let a=Z;
-for(;t>st;)t&Z&&(a=a*r%n),r=r*r%n,t>>=Z;return a}let o=[];for(;t>st;)o.push(Number(t&Na)),t>>=Tr;let s=new Array(16);s[0]=
-Z,s[1]=r;for(let a=2;a<16;a++)s[a]=s[a-1]*r%n;let i=s[o[o.length-1]];for(let a=o.length-2;a>=0;a--){i=i*i%n,i=i*i%n,i=i*
-i%n,i=i*i%n;let c=o[a];c!==0&&(i=i*s[c]%n)}return i}function wt(e,t,n){if(n<=Z)throw new Error("pow2: expected modulus >\
- 1, got "+n);if(t<st)throw new Error("pow2: expected non-negative exponent, got "+t);let r=e;for(;t-- >st;)r*=r,r%=n;return r}
-function cs(e,t){if(e===st)throw new Error("invert: expected non-zero number");if(t<=Z)throw new Error("invert: expected\
- modulus > 1, got "+t);let n=rt(e,t),r=t,o=st,s=Z;for(;n!==st;){let a=r/n,c=r-n*a,f=o-s*a;r=n,n=c,o=s,s=f}if(r!==Z)throw new Error(
-"invert: does not exist");return rt(o,t)}function Br(e,t,n){let r=e;if(!r.eql(r.sqr(t),n))throw new Error("Cannot find square root")}function Or(e,t){if((e&Z)===
-st)throw new Error(t+": expected odd modulus, got "+e)}function ps(e,t){let n=e,r=(n.ORDER+Z)/Tr,o=n.pow(t,r);return Br(
-n,o,t),o}function La(e,t){let n=e,r=(n.ORDER-us)/ls,o=n.mul(t,Lt),s=n.pow(o,r),i=n.mul(t,s),a=n.mul(n.mul(i,Lt),s),c=n.mul(
-i,n.sub(a,n.ONE));return Br(n,c,t),c}function Ma(e){let t=xn(e),n=ms(e),r=n(t,t.neg(t.ONE)),o=n(t,r),s=n(t,t.neg(r)),i=(e+
-_a)/hs;return((a,c)=>{let f=a,u=f.pow(c,i),h=f.mul(u,r),p=f.mul(u,o),m=f.mul(u,s),x=f.eql(f.sqr(h),c),E=f.eql(f.sqr(p),c);
-u=f.cmov(u,h,x),h=f.cmov(m,p,E);let g=f.eql(f.sqr(h),c),I=f.cmov(u,h,g);return Br(f,I,c),I})}function ms(e){if(e<fs)throw new Error(
-"sqrt is not defined for small field");Or(e,"tonelliShanks");let t=e-Z,n=0;for(;t%Lt===st;)t/=Lt,n++;let r=Lt,o=xn(e);for(;Ae(
-o,r)===1;)if(r++>1e3)throw new Error("Cannot find square root: probably non-prime P");if(n===1)return ps;let s=o.pow(r,t),
-i=(t+Z)/Lt;return function(c,f){let u=c;if(u.is0(f))return f;if(Ae(u,f)!==1)throw new Error("Cannot find square root");let h=n,
-p=u.mul(u.ONE,s),m=u.pow(f,t),x=u.pow(f,i);for(;!u.eql(m,u.ONE);){if(u.is0(m))throw new Error("Cannot find square root: \
-probably non-prime P");let E=1,g=u.sqr(m);for(;!u.eql(g,u.ONE);)if(E++,g=u.sqr(g),E===h)throw new Error("Cannot find squ\
-are root");let I=Z<<BigInt(h-E-1),N=u.pow(p,I);h=E,p=u.sqr(N),m=u.mul(m,p),x=u.mul(x,N)}return x}}function Ca(e){return Or(
-e,"Fp.sqrt"),e%Tr===fs?ps:e%ls===us?La:e%hs===Pa?Ma(e):ms(e)}var ys=(e,t)=>(rt(e,t)&Z)===Z,Ua=["create","isValid","is0",
-"neg","inv","sqrt","sqr","eql","add","sub","mul","pow","div","addN","subN","mulN","sqrN"];function ce(e){if(It(e,"field"),
-typeof e.ORDER!="bigint")throw new TypeError('param "ORDER" is invalid: expected bigint, got '+typeof e.ORDER);Ee(e.BYTES,
-"BYTES"),Ee(e.BITS,"BITS");for(let t of Ua)$t(e[t],"field."+t);if(e.BYTES<1||e.BITS<1)throw new Error("invalid field: ex\
-pected BYTES/BITS > 0");if(e.ORDER<=Z)throw new Error("invalid field: expected ORDER > 1, got "+e.ORDER);return e}function gn(e,t,n=!1){ce(e),yn(t,"nums"),mt(n,"passZero");let r=e,o=new Array(t.length).fill(n?r.ZERO:void 0),s=t.reduce(
-(a,c,f)=>r.is0(c)?a:(o[f]=a,r.mul(a,c)),r.ONE),i=r.inv(s);return t.reduceRight((a,c,f)=>r.is0(c)?a:(o[f]=r.mul(a,o[f]),r.
-mul(a,c)),i),o}function Ae(e,t){ce(e);let n=e;Or(n.ORDER,"FpLegendre");let r=(n.ORDER-Z)/Lt,o=n.pow(t,r),s=n.eql(o,n.ONE),i=n.eql(o,n.ZERO),
-a=n.eql(o,n.neg(n.ONE));if(!s&&!i&&!a)throw new Error("invalid Legendre symbol result");return s?1:i?0:-1}function Fa(e,t){if(t!==void 0&&ie(t),e<=st)throw new Error("invalid n length: expected positive n, got "+e);if(t!==void 0&&
-t<1)throw new Error("invalid n length: expected positive bit length, got "+t);let n=Sr(e);if(t!==void 0&&t<n)throw new Error(
-`invalid n length: expected nBitLength (${t}) >= bitLen(n) (${n})`);let r=t!==void 0?t:n,o=Math.ceil(r/8);return{nBitLength:r,
-nByteLength:o}}var ds=new WeakMap,wn=class{ORDER;BITS;BYTES;isLE;ZERO=st;ONE=Z;_lengths;_mod;constructor(t,n={}){if(t<=Z)
-throw new Error("invalid field: expected ORDER > 1, got "+t);let r;this.isLE=!1,xt(n,{},{BITS:"number",sqrt:"function",isLE:"\
-boolean",allowedLengths:"object",modFromBytes:"boolean"});let o=z(n,"BITS"),s=z(n,"sqrt"),i=z(n,"isLE"),a=z(n,"allowedLe\
-ngths"),c=z(n,"modFromBytes");typeof o=="number"&&(r=o),typeof s=="function"&&Object.defineProperty(this,"sqrt",{value:s,
+"invalid exponent, negatives unsupported");if(t===st)return K;if(t===K)return e;let o=e%n;if(o<st&&(o+=n),t<ic){let a=K;
+for(;t>st;)t&K&&(a=a*o%n),o=o*o%n,t>>=K;return a}let r=[];for(;t>st;)r.push(Number(t&sc)),t>>=Po;let s=new Array(16);s[0]=
+K,s[1]=o;for(let a=2;a<16;a++)s[a]=s[a-1]*o%n;let i=s[r[r.length-1]];for(let a=r.length-2;a>=0;a--){i=i*i%n,i=i*i%n,i=i*
+i%n,i=i*i%n;let c=r[a];c!==0&&(i=i*s[c]%n)}return i}function wt(e,t,n){if(n<=K)throw new Error("pow2: expected modulus >\
+ 1, got "+n);if(t<st)throw new Error("pow2: expected non-negative exponent, got "+t);let o=e;for(;t-- >st;)o*=o,o%=n;return o}
+function Rs(e,t){if(e===st)throw new Error("invert: expected non-zero number");if(t<=K)throw new Error("invert: expected\
+ modulus > 1, got "+t);let n=ot(e,t),o=t,r=st,s=K;for(;n!==st;){let a=o/n,c=o-n*a,d=r-s*a;o=n,n=c,r=s,s=d}if(o!==K)throw new Error(
+"invert: does not exist");return ot(r,t)}function _o(e,t,n){let o=e;if(!o.eql(o.sqr(t),n))throw new Error("Cannot find square root")}function ko(e,t){if((e&K)===
+st)throw new Error(t+": expected odd modulus, got "+e)}function ks(e,t){let n=e,o=(n.ORDER+K)/Po,r=n.pow(t,o);return _o(
+n,r,t),r}function cc(e,t){let n=e,o=(n.ORDER-vs)/Ps,r=n.mul(t,Mt),s=n.pow(r,o),i=n.mul(t,s),a=n.mul(n.mul(i,Mt),s),c=n.mul(
+i,n.sub(a,n.ONE));return _o(n,c,t),c}function dc(e){let t=In(e),n=Ns(e),o=n(t,t.neg(t.ONE)),r=n(t,o),s=n(t,t.neg(o)),i=(e+
+oc)/_s;return((a,c)=>{let d=a,l=d.pow(c,i),h=d.mul(l,o),p=d.mul(l,r),m=d.mul(l,s),w=d.eql(d.sqr(h),c),S=d.eql(d.sqr(p),c);
+l=d.cmov(l,h,w),h=d.cmov(m,p,S);let g=d.eql(d.sqr(h),c),j=d.cmov(l,h,g);return _o(d,j,c),j})}function Ns(e){if(e<js)throw new Error(
+"sqrt is not defined for small field");ko(e,"tonelliShanks");let t=e-K,n=0;for(;t%Mt===st;)t/=Mt,n++;let o=Mt,r=In(e);for(;Te(
+r,o)===1;)if(o++>1e3)throw new Error("Cannot find square root: probably non-prime P");if(n===1)return ks;let s=r.pow(o,t),
+i=(t+K)/Mt;return function(c,d){let l=c;if(l.is0(d))return d;if(Te(l,d)!==1)throw new Error("Cannot find square root");let h=n,
+p=l.mul(l.ONE,s),m=l.pow(d,t),w=l.pow(d,i);for(;!l.eql(m,l.ONE);){if(l.is0(m))throw new Error("Cannot find square root: \
+probably non-prime P");let S=1,g=l.sqr(m);for(;!l.eql(g,l.ONE);)if(S++,g=l.sqr(g),S===h)throw new Error("Cannot find squ\
+are root");let j=K<<BigInt(h-S-1),k=l.pow(p,j);h=S,p=l.sqr(k),m=l.mul(m,p),w=l.mul(w,k)}return w}}function uc(e){return ko(
+e,"Fp.sqrt"),e%Po===js?ks:e%Ps===vs?cc:e%_s===rc?dc(e):Ns(e)}var $s=(e,t)=>(ot(e,t)&K)===K,lc=["create","isValid","is0",
+"neg","inv","sqrt","sqr","eql","add","sub","mul","pow","div","addN","subN","mulN","sqrN"];function ue(e){if(vt(e,"field"),
+typeof e.ORDER!="bigint")throw new TypeError('param "ORDER" is invalid: expected bigint, got '+typeof e.ORDER);Ae(e.BYTES,
+"BYTES"),Ae(e.BITS,"BITS");for(let t of lc)Ct(e[t],"field."+t);if(e.BYTES<1||e.BITS<1)throw new Error("invalid field: ex\
+pected BYTES/BITS > 0");if(e.ORDER<=K)throw new Error("invalid field: expected ORDER > 1, got "+e.ORDER);return e}function Rn(e,t,n=!1){ue(e),Tn(t,"nums"),yt(n,"passZero");let o=e,r=new Array(t.length).fill(n?o.ZERO:void 0),s=t.reduce(
+(a,c,d)=>o.is0(c)?a:(r[d]=a,o.mul(a,c)),o.ONE),i=o.inv(s);return t.reduceRight((a,c,d)=>o.is0(c)?a:(r[d]=o.mul(a,r[d]),o.
+mul(a,c)),i),r}function Te(e,t){ue(e);let n=e;ko(n.ORDER,"FpLegendre");let o=(n.ORDER-K)/Mt,r=n.pow(t,o),s=n.eql(r,n.ONE),i=n.eql(r,n.ZERO),
+a=n.eql(r,n.neg(n.ONE));if(!s&&!i&&!a)throw new Error("invalid Legendre symbol result");return s?1:i?0:-1}function fc(e,t){if(t!==void 0&&ce(t),e<=st)throw new Error("invalid n length: expected positive n, got "+e);if(t!==void 0&&
+t<1)throw new Error("invalid n length: expected positive bit length, got "+t);let n=vo(e);if(t!==void 0&&t<n)throw new Error(
+`invalid n length: expected nBitLength (${t}) >= bitLen(n) (${n})`);let o=t!==void 0?t:n,r=Math.ceil(o/8);return{nBitLength:o,
+nByteLength:r}}var Is=new WeakMap,On=class{ORDER;BITS;BYTES;isLE;ZERO=st;ONE=K;_lengths;_mod;constructor(t,n={}){if(t<=K)
+throw new Error("invalid field: expected ORDER > 1, got "+t);let o;this.isLE=!1,xt(n,{},{BITS:"number",sqrt:"function",isLE:"\
+boolean",allowedLengths:"object",modFromBytes:"boolean"});let r=X(n,"BITS"),s=X(n,"sqrt"),i=X(n,"isLE"),a=X(n,"allowedLe\
+ngths"),c=X(n,"modFromBytes");typeof r=="number"&&(o=r),typeof s=="function"&&Object.defineProperty(this,"sqrt",{value:s,
 enumerable:!0}),typeof i=="boolean"&&(this.isLE=i),a&&(this._lengths=Object.freeze(a.slice())),typeof c=="boolean"&&(this.
-_mod=c);let{nBitLength:f,nByteLength:u}=Fa(t,r);if(u>2048)throw new Error("invalid field: expected ORDER of <= 2048 byte\
-s");this.ORDER=t,this.BITS=f,this.BYTES=u,Object.freeze(this)}create(t){return rt(t,this.ORDER)}isValid(t){if(typeof t!=
+_mod=c);let{nBitLength:d,nByteLength:l}=fc(t,o);if(l>2048)throw new Error("invalid field: expected ORDER of <= 2048 byte\
+s");this.ORDER=t,this.BITS=d,this.BYTES=l,Object.freeze(this)}create(t){return ot(t,this.ORDER)}isValid(t){if(typeof t!=
 "bigint")throw new TypeError("invalid field element: expected bigint, got "+typeof t);return st<=t&&t<this.ORDER}is0(t){
-return t===st}isValidNot0(t){return!this.is0(t)&&this.isValid(t)}isOdd(t){return(t&Z)===Z}neg(t){return rt(-t,this.ORDER)}eql(t,n){
-return t===n}sqr(t){return rt(t*t,this.ORDER)}add(t,n){return rt(t+n,this.ORDER)}sub(t,n){return rt(t-n,this.ORDER)}mul(t,n){
-return rt(t*n,this.ORDER)}pow(t,n){return $a(t,n,this.ORDER)}div(t,n){return rt(t*cs(n,this.ORDER),this.ORDER)}sqrN(t){return t*
-t}addN(t,n){return t+n}subN(t,n){return t-n}mulN(t,n){return t*n}inv(t){return cs(t,this.ORDER)}sqrt(t){let n=ds.get(this);
-return n||ds.set(this,n=Ca(this.ORDER)),n(this,t)}toBytes(t){return this.isLE?is(t,this.BYTES):xr(t,this.BYTES)}fromBytes(t,n=!1){
-at(t),mt(n,"skipValidation");let{_lengths:r,BYTES:o,isLE:s,ORDER:i,_mod:a}=this;if(r){if(t.length<1||!r.includes(t.length)||
-t.length>o)throw new Error("Field.fromBytes: expected "+r+" bytes, got "+t.length);let f=new Uint8Array(o);f.set(t,s?0:f.
-length-t.length),t=f}if(t.length!==o)throw new Error("Field.fromBytes: expected "+o+" bytes, got "+t.length);let c=s?ae(
-t):bn(t);if(a&&(c=rt(c,i)),!n&&!this.isValid(c))throw new Error("invalid field element: outside of range 0..ORDER");return c}invertBatch(t){
-return gn(this,t,!0)}cmov(t,n,r){return mt(r,"condition"),r?n:t}};function xn(e,t={}){return Object.freeze(wn.prototype),
-new wn(e,t)}var jr=BigInt(0),Se=BigInt(1),Da=BigInt(4),Rr=16,bs=128,qa=5,ws=2**31;function Te(e){let t=e;if(typeof t!="function")throw new TypeError(
-'"Point" expected constructor, got type='+typeof e);$t(t.fromAffine,"Point.fromAffine"),$t(t.fromBytes,"Point.fromBytes"),
-$t(t.fromHex,"Point.fromHex"),It(t.BASE,"Point.BASE"),It(t.ZERO,"Point.ZERO"),ce(t.Fp),ce(t.Fn)}function xs(e,t){Te(e),Es(
-t,e);let n=gn(e.Fp,t.map(r=>r.Z));return t.map((r,o)=>e.fromAffine(r.toAffine(n[o])))}function Ha(e,t,n=1){if(ie(e,"wind\
-owSize"),e<n||e>t)throw new RangeError("invalid window size, expected ["+n+".."+t+"], got W="+e)}function Wa(e,t){let n=e*
-(4*t+128);if(n>ws)throw new RangeError("invalid window size: table would need ~"+Math.ceil(n/2**20)+" MiB, max "+ws/2**20+
-" MiB")}function Ga(e,t){if(e!==void 0){$t(e,"randomBytes");try{let n=e(t);if(!xe(n)||n.length!==t)return}catch{return}return e}}
-function Es(e,t){yn(e,"points"),e.forEach((n,r)=>{if(!(n instanceof t))throw new Error("invalid point at index "+r)})}function Va(e,t,n){
-if(!Array.isArray(e))throw new Error("array of scalars expected");e.forEach((r,o)=>{if(!(n===void 0?t.isValid(r):jt(r)&&
-r<n))throw new Error("invalid scalar at index "+o)})}var As=new WeakMap;function Ir(e){return As.get(e)||1}function za(e,t){
-let n=e.double(),r=[e];for(let o=1;o<t;o++)r.push(r[o-1].add(n));return r}function Ya(e,t){let n=2**t,r=n/2,o=BigInt(n-1),
-s=[];for(;e>jr;){let i=0;e&Se&&(i=Number(e&o),i>=r&&(i-=n),e-=BigInt(i)),s.push(i),e>>=Se}return s}function Za(e,t,n){let r=2**
-t,o=r/2,s=BigInt(r-1),i=BigInt(t),a=[];for(let c=0;c<n;c++){let f=Number(e&s);e>>=i,f>o&&(f-=r,e+=Se),a.push(f)}if(e!==jr)
-throw new Error("invalid wnaf");return a}function Xa(e,t,n){let r=0;for(let s of n)r=Math.max(r,s.length);let o=e;for(let s=r-
-1;s>=0;s--){s!==r-1&&(o=o.double());for(let i=0;i<n.length;i++){let a=n[i][s];if(a){let c=t[i][Math.abs(a)-1>>1];o=o.add(
-a<0?c.negate():c)}}}return o}var En=class{Point;BASE;ZERO;randomBytes;wnafPrecomputes=new WeakMap;baseCanBeBlinded;bits;constructor(t,n){
-Te(t),this.randomBytes=Ga(n,Rr),this.Point=t,this.BASE=t.BASE,this.ZERO=t.ZERO,this.bits=t.Fn.BITS}buildWnafTable(t,n,r){
-let o=Math.ceil(r/n)+1,s=2**(n-1),i=[],a=t;for(let c=0;c<o;c++){let f=a;for(let u=0;u<s;u++)i.push(f),f=f.add(a);a=i[i.length-
-1].double()}return{W:n,bits:r,windows:o,comp:i}}wnafCachedCT(t,n){let{W:r,windows:o,comp:s}=t,i=2**(r-1),a=Za(n,r,o),c=this.
-ZERO,f=this.BASE;for(let u=0;u<o;u++){let h=a[u],p=u*i,m=Math.abs(h)-1,x=s[p];for(let g=1;g<i;g++)x=g===m?s[p+g]:x;let E=x.
-negate();h===0?f=f.add(s[p]):c=c.add(h<0?E:x)}return{p:c,f}}getWnafPrecomputes(t,n,r,o){let s=this.wnafPrecomputes.get(n),
-i=s?.find(a=>a.W===t&&a.bits===r);return i||(i=this.buildWnafTable(n,t,r),typeof o=="function"&&(i={...i,comp:o(i.comp)}),
+return t===st}isValidNot0(t){return!this.is0(t)&&this.isValid(t)}isOdd(t){return(t&K)===K}neg(t){return ot(-t,this.ORDER)}eql(t,n){
+return t===n}sqr(t){return ot(t*t,this.ORDER)}add(t,n){return ot(t+n,this.ORDER)}sub(t,n){return ot(t-n,this.ORDER)}mul(t,n){
+return ot(t*n,this.ORDER)}pow(t,n){return ac(t,n,this.ORDER)}div(t,n){return ot(t*Rs(n,this.ORDER),this.ORDER)}sqrN(t){return t*
+t}addN(t,n){return t+n}subN(t,n){return t-n}mulN(t,n){return t*n}inv(t){return Rs(t,this.ORDER)}sqrt(t){let n=Is.get(this);
+return n||Is.set(this,n=uc(this.ORDER)),n(this,t)}toBytes(t){return this.isLE?Bs(t,this.BYTES):Ro(t,this.BYTES)}fromBytes(t,n=!1){
+ut(t),yt(n,"skipValidation");let{_lengths:o,BYTES:r,isLE:s,ORDER:i,_mod:a}=this;if(o){if(t.length<1||!o.includes(t.length)||
+t.length>r)throw new Error("Field.fromBytes: expected "+o+" bytes, got "+t.length);let d=new Uint8Array(r);d.set(t,s?0:d.
+length-t.length),t=d}if(t.length!==r)throw new Error("Field.fromBytes: expected "+r+" bytes, got "+t.length);let c=s?de(
+t):Bn(t);if(a&&(c=ot(c,i)),!n&&!this.isValid(c))throw new Error("invalid field element: outside of range 0..ORDER");return c}invertBatch(t){
+return Rn(this,t,!0)}cmov(t,n,o){return yt(o,"condition"),o?n:t}};function In(e,t={}){return Object.freeze(On.prototype),
+new On(e,t)}var Lo=BigInt(0),Be=BigInt(1),hc=BigInt(4),No=16,Ls=128,pc=5,Cs=2**31;function Oe(e){let t=e;if(typeof t!="function")throw new TypeError(
+'"Point" expected constructor, got type='+typeof e);Ct(t.fromAffine,"Point.fromAffine"),Ct(t.fromBytes,"Point.fromBytes"),
+Ct(t.fromHex,"Point.fromHex"),vt(t.BASE,"Point.BASE"),vt(t.ZERO,"Point.ZERO"),ue(t.Fp),ue(t.Fn)}function Us(e,t){Oe(e),Fs(
+t,e);let n=Rn(e.Fp,t.map(o=>o.Z));return t.map((o,r)=>e.fromAffine(o.toAffine(n[r])))}function mc(e,t,n=1){if(ce(e,"wind\
+owSize"),e<n||e>t)throw new RangeError("invalid window size, expected ["+n+".."+t+"], got W="+e)}function yc(e,t){let n=e*
+(4*t+128);if(n>Cs)throw new RangeError("invalid window size: table would need ~"+Math.ceil(n/2**20)+" MiB, max "+Cs/2**20+
+" MiB")}function bc(e,t){if(e!==void 0){Ct(e,"randomBytes");try{let n=e(t);if(!Se(n)||n.length!==t)return}catch{return}return e}}
+function Fs(e,t){Tn(e,"points"),e.forEach((n,o)=>{if(!(n instanceof t))throw new Error("invalid point at index "+o)})}function wc(e,t,n){
+if(!Array.isArray(e))throw new Error("array of scalars expected");e.forEach((o,r)=>{if(!(n===void 0?t.isValid(o):Pt(o)&&
+o<n))throw new Error("invalid scalar at index "+r)})}var Ds=new WeakMap;function $o(e){return Ds.get(e)||1}function gc(e,t){
+let n=e.double(),o=[e];for(let r=1;r<t;r++)o.push(o[r-1].add(n));return o}function xc(e,t){let n=2**t,o=n/2,r=BigInt(n-1),
+s=[];for(;e>Lo;){let i=0;e&Be&&(i=Number(e&r),i>=o&&(i-=n),e-=BigInt(i)),s.push(i),e>>=Be}return s}function Ec(e,t,n){let o=2**
+t,r=o/2,s=BigInt(o-1),i=BigInt(t),a=[];for(let c=0;c<n;c++){let d=Number(e&s);e>>=i,d>r&&(d-=o,e+=Be),a.push(d)}if(e!==Lo)
+throw new Error("invalid wnaf");return a}function Sc(e,t,n){let o=0;for(let s of n)o=Math.max(o,s.length);let r=e;for(let s=o-
+1;s>=0;s--){s!==o-1&&(r=r.double());for(let i=0;i<n.length;i++){let a=n[i][s];if(a){let c=t[i][Math.abs(a)-1>>1];r=r.add(
+a<0?c.negate():c)}}}return r}var jn=class{Point;BASE;ZERO;randomBytes;wnafPrecomputes=new WeakMap;baseCanBeBlinded;bits;constructor(t,n){
+Oe(t),this.randomBytes=bc(n,No),this.Point=t,this.BASE=t.BASE,this.ZERO=t.ZERO,this.bits=t.Fn.BITS}buildWnafTable(t,n,o){
+let r=Math.ceil(o/n)+1,s=2**(n-1),i=[],a=t;for(let c=0;c<r;c++){let d=a;for(let l=0;l<s;l++)i.push(d),d=d.add(a);a=i[i.length-
+1].double()}return{W:n,bits:o,windows:r,comp:i}}wnafCachedCT(t,n){let{W:o,windows:r,comp:s}=t,i=2**(o-1),a=Ec(n,o,r),c=this.
+ZERO,d=this.BASE;for(let l=0;l<r;l++){let h=a[l],p=l*i,m=Math.abs(h)-1,w=s[p];for(let g=1;g<i;g++)w=g===m?s[p+g]:w;let S=w.
+negate();h===0?d=d.add(s[p]):c=c.add(h<0?S:w)}return{p:c,f:d}}getWnafPrecomputes(t,n,o,r){let s=this.wnafPrecomputes.get(
+n),i=s?.find(a=>a.W===t&&a.bits===o);return i||(i=this.buildWnafTable(n,t,o),typeof r=="function"&&(i={...i,comp:r(i.comp)}),
 s||(s=[],this.wnafPrecomputes.set(n,s)),s.push(i)),i}assertPoint(t){if(!(t instanceof this.Point))throw new TypeError('"\
-point" expected Point instance, got type='+typeof t)}validateMulInput(t,n){if(this.assertPoint(t),!Er(n,Se,this.Point.Fn.
-ORDER))throw new Error("invalid scalar")}runCT(t,n,r,o){let s=Ir(t);return s===1?this.fixedWindowCT(t,n,r):this.wnafCachedCT(
-this.getWnafPrecomputes(s,t,r,o),n)}mulCT(t,n,r){return this.validateMulInput(t,n),this.runCT(t,n,this.bits,r)}mulCTBlinded(t,n,r){
-if(this.validateMulInput(t,n),this.randomBytes===void 0)throw new Error("randomBytes is required for scalar blinding");let o=this.
-Point.Fn.BITS+bs,s=this.randomBytes(Rr);if(!xe(s)||s.length!==Rr)throw new Error("randomBytes returned invalid byte arra\
-y");s[0]=s[0]&63|128;let i=n+bn(s)*this.Point.Fn.ORDER;return this.runCT(t,i,o,r)}fixedWindowCT(t,n,r){let o=qa,s=1<<o,i=as(
-o),a=new Array(s);a[0]=this.ZERO;for(let u=1;u<s;u++)a[u]=a[u-1].add(t);let c=Math.ceil(r/o),f=this.ZERO;for(let u=c-1;u>=
-0;u--){if(u!==c-1)for(let m=0;m<o;m++)f=f.double();let h=Number(n>>BigInt(u*o)&i),p=a[0];for(let m=1;m<s;m++)p=m===h?a[m]:
-p;f=f.add(p)}return{p:f,f}}shouldBlind(t,n){return this.randomBytes===void 0?!1:n===Se?!0:t!==this.BASE?!1:(this.baseCanBeBlinded===
-void 0&&(this.baseCanBeBlinded=this.mulUnsafe(this.BASE,this.Point.Fn.ORDER).is0()),this.baseCanBeBlinded)}mulSecret(t,n,r,o){
-return this.shouldBlind(t,r)?this.mulCTBlinded(t,n,o):this.mulCT(t,n,o)}mulUnsafe(t,n,r){if(this.assertPoint(t),!jt(n))throw new Error(
-"invalid scalar");let o=Ir(t);if(o===1||n>=this.Point.Fn.ORDER)return Ka(this.Point,[t],[n],!0);let s=this.getWnafPrecomputes(
-o,t,this.bits,r);return this.wnafCachedCT(s,n).p}setWindowSize(t,n){this.assertPoint(t),Ha(n,this.bits);let r=Math.ceil(
-(this.bits+bs)/n)+1;Wa(r*2**(n-1),this.Point.Fp.BYTES),As.set(t,n),this.wnafPrecomputes.delete(t)}hasWindowSize(t){return Ir(
-t)!==1}};function Ka(e,t,n,r=!1){if(Te(e),Es(t,e),mt(r,"allowOversized"),Va(n,e.Fn,r?e.Fn.ORDER**Da:void 0),t.length!==n.
-length)throw new Error("arrays of points and scalars must have equal length");let o=t.map(i=>za(i,4)),s=n.map(i=>Ya(i,4));
-return Xa(e.ZERO,o,s)}function gs(e,t,n){if(t){if(t.ORDER!==e)throw new Error("Field.ORDER must match order: Fp == p, Fn == n");return ce(t),t}else
-return xn(e,{isLE:n})}function Ss(e,t,n={},r){if(e!=="weierstrass"&&e!=="edwards")throw new Error('expected curve type "\
-weierstrass" or "edwards"');if(r===void 0&&(r=e==="edwards"),!t||typeof t!="object")throw new Error(`expected valid ${e}\
- CURVE object`);xt(n);let o=e==="weierstrass"?"b":"d",s={};for(let c of["p","n","h","Gx","Gy","a",o]){let f=z(t,c);f!==void 0&&
-(s[c]=f)}for(let c of["p","n","h"]){let f=s[c];if(!(jt(f)&&f!==jr))throw new Error(`CURVE.${c} must be positive bigint`)}
-let i=gs(s.p,z(n,"Fp"),r),a=gs(s.n,z(n,"Fn"),r);for(let c of["Gx","Gy","a",o])if(!i.isValid(s[c]))throw new Error(`CURVE\
-.${c} must be valid field element of CURVE.Fp`);return t=Object.freeze({...t,...s}),{CURVE:t,Fp:i,Fn:a}}function Ts(e,t){
-return function(r){let o=e(r);return{secretKey:o,publicKey:t(o)}}}var An=BigInt(0),Be=BigInt(1),Sn=BigInt(2),Qa=BigInt(4),Bs=BigInt(8);function Ja(e,t,n,r){let o=e.sqr(n),s=e.sqr(r),i=e.
-add(e.mul(t.a,o),s),a=e.add(e.ONE,e.mul(t.d,e.mul(o,s)));return e.eql(i,a)}function Os(e,t={}){xt(t,{},{FpFnLE:"boolean"},
-"extraOpts");let n=t,r=Ss("edwards",e,n,z(n,"FpFnLE")),{Fp:o,Fn:s}=r,i=r.CURVE,{h:a}=i;if(Ae(o,i.a)!==1)throw new Error(
-"edwards: CURVE.a must be a square in Fp for complete addition formulas");if(Ae(o,i.d)!==-1)throw new Error("edwards: CU\
-RVE.d must be a non-square in Fp for complete addition formulas");xt(n,{},{uvRatio:"function",randomBytes:"function"});let c=z(
-n,"randomBytes")??gr,f=z(n,"uvRatio"),u=Sn<<BigInt(o.BYTES*8)-Be;if(!o.isLE)throw new RangeError("edwards: Fp must be li\
-ttle-endian");if(o.ORDER>=u>>Be)throw new RangeError("edwards: Fp needs a spare top bit for the sign of x, use wider Fp");
-function h(O){if(!o.isOdd)throw new Error("Field does not have .isOdd()");return o.isOdd(O)}let p=f===void 0?(O,y)=>{try{
-return{isValid:!0,value:o.sqrt(o.div(O,y))}}catch{return{isValid:!1,value:An}}}:f;if(!Ja(o,i,i.Gx,i.Gy))throw new Error(
-"bad curve params: generator point");let m=o.eql(i.a,o.neg(o.ONE))?O=>o.neg(O):o.eql(i.a,o.ONE)?O=>O:O=>o.mul(i.a,O);function x(O,y,w=!1){
-let A=w?Be:An;return Ar("coordinate "+O,y,A,o.ORDER),y}function E(O){if(!(O instanceof g))throw new Error("EdwardsPoint \
-expected")}class g{static BASE=new g(i.Gx,i.Gy,o.ONE,o.mul(i.Gx,i.Gy));static ZERO=new g(o.ZERO,o.ONE,o.ONE,o.ZERO);static Fp=o;static Fn=s;X;Y;Z;T;constructor(y,w,A,M){
-this.X=x("x",y),this.Y=x("y",w),this.Z=x("z",A,!0),this.T=x("t",M),Object.freeze(this)}static CURVE(){return i}static fromAffine(y){
-if(y instanceof g)throw new Error("extended point not allowed");let{x:w,y:A}=y||{};return x("x",w),x("y",A),new g(w,A,o.
-ONE,o.mul(w,A))}static fromBytes(y,w=!1){let A=o.BYTES,{a:M,d:$}=i;y=vt(at(y,A,"point")),mt(w,"zip215");let C=vt(y),k=y[A-
-1];C[A-1]=k&-129;let _=ae(C),L=w?u:o.ORDER;Ar("point.y",_,An,L);let U=o.sqr(_),F=o.sub(U,o.ONE),q=o.sub(o.mulN($,U),M),{
-isValid:b,value:T}=p(F,q);if(!b)throw new RangeError("bad point: invalid y coordinate");let R=h(T),j=(k&128)!==0;if(!w&&
-o.is0(T)&&j)throw new RangeError("bad point: x=0 and x_0=1");return j!==R&&(T=o.neg(T)),g.fromAffine({x:T,y:w?o.create(_):
-_})}static fromHex(y,w=!1){return g.fromBytes(os(y),w)}get x(){return this.toAffine().x}get y(){return this.toAffine().y}precompute(y=6,w=!0){
-return mt(w,"isLazy"),N.setWindowSize(this,y),w||this.multiply(Sn),this}assertValidity(){let y=this,{a:w,d:A}=i;if(y.is0())
-throw new RangeError("bad point: ZERO");let{X:M,Y:$,Z:C,T:k}=y,_=o.sqr(M),L=o.sqr($),U=o.sqr(C),F=o.sqr(U),q=o.mul(_,w),
-b=o.mul(o.add(q,L),U),T=o.add(F,o.mul(A,o.mul(_,L)));if(!o.eql(b,T))throw new RangeError("bad point: equation left != ri\
-ght (1)");let R=o.mul(M,$),j=o.mul(C,k);if(!o.eql(R,j))throw new RangeError("bad point: equation left != right (2)")}equals(y){
-E(y);let{X:w,Y:A,Z:M}=this,{X:$,Y:C,Z:k}=y,_=o.mul(w,k),L=o.mul($,M),U=o.mul(A,k),F=o.mul(C,M);return o.eql(_,L)&&o.eql(
-U,F)}is0(){return this.equals(g.ZERO)}negate(){return new g(o.neg(this.X),this.Y,this.Z,o.neg(this.T))}double(){let{X:y,
-Y:w,Z:A}=this,M=o.sqr(y),$=o.sqr(w),C=o.mul(o.sqr(A),Sn),k=m(M),_=o.addN(y,w),L=o.sub(o.subN(o.sqr(_),M),$),U=o.addN(k,$),
-F=o.subN(U,C),q=o.subN(k,$),b=o.mul(L,F),T=o.mul(U,q),R=o.mul(L,q),j=o.mul(F,U);return new g(b,T,j,R)}add(y){E(y);let{d:w}=i,
-{X:A,Y:M,Z:$,T:C}=this,{X:k,Y:_,Z:L,T:U}=y,F=o.mul(A,k),q=o.mul(M,_),b=o.mul(o.mulN(C,w),U),T=o.mul($,L),R=o.sub(o.subN(
-o.mulN(o.addN(A,M),o.addN(k,_)),F),q),j=o.subN(T,b),H=o.addN(T,b),V=o.sub(q,m(F)),l=o.mul(R,j),d=o.mul(H,V),S=o.mul(R,V),
-X=o.mul(j,H);return new g(l,d,X,S)}subtract(y){return E(y),this.add(y.negate())}multiply(y){if(!s.isValidNot0(y))throw new RangeError(
-"invalid scalar: expected 1 <= sc < curve.n");let{p:w,f:A}=N.mulSecret(this,y,a,I);return I([w,A])[0]}multiplyUnsafe(y){
-if(!s.isValid(y))throw new RangeError("invalid scalar: expected 0 <= sc < curve.n");return y===An?g.ZERO:this.is0()||y===
-Be?this:N.mulUnsafe(this,y,I)}isSmallOrder(){return this.clearCofactor().is0()}isTorsionFree(){return N.mulUnsafe(this,i.
-n).is0()}toAffine(y){let w=this,A=y;if(A!=null&&typeof A!="bigint")throw new TypeError('"invertedZ" expected bigint, got\
- type='+typeof A);let{X:M,Y:$,Z:C}=w,k=w.is0();A==null&&(A=k?o.create(Bs):o.inv(C));let _=o.mul(M,A),L=o.mul($,A),U=o.mul(
-C,A);if(k)return{x:o.ZERO,y:o.ONE};if(!o.eql(U,o.ONE))throw new Error("invZ was invalid");return{x:_,y:L}}clearCofactor(){
-return a===Be?this:a===Sn?this.double():a===Qa?this.double().double():a===Bs?this.double().double().double():this.multiplyUnsafe(
-a)}toBytes(){let{x:y,y:w}=this.toAffine(),A=o.toBytes(w);return A[A.length-1]|=h(y)?128:0,A}toHex(){return rs(this.toBytes())}toString(){
-return`<Point ${this.is0()?"ZERO":this.toHex()}>`}}let I=O=>xs(g,O),N=new En(g,c);return N.bits>=6&&g.BASE.precompute(6),
-Object.freeze(g.prototype),Object.freeze(g),g}function Rs(e,t,n={}){if(Te(e),typeof t!="function")throw new Error('"hash" function param is required');let r=t,o=n;xt(
-o,{},{adjustScalarBytes:"function",randomBytes:"function",domain:"function",prehash:"function",zip215:"boolean",mapToCurve:"\
-function",toMontgomery:"function",toMontgomerySecret:"function"});let s=z(o,"prehash"),{BASE:i,Fp:a,Fn:c}=e;if(!c.isLE)throw new RangeError(
-"eddsa: Fn must be little-endian");let f=r.outputLen,u=2*a.BYTES;if(f!==void 0&&(Ee(f,"hash.outputLen"),f!==u))throw new Error(
-`hash.outputLen must be ${u}, got ${f}`);let h=z(o,"randomBytes")??gr,p=z(o,"toMontgomery"),m=z(o,"toMontgomerySecret"),
-x=z(o,"adjustScalarBytes"),E=x===void 0?b=>b:x,g=z(o,"domain"),I=g===void 0?(b,T,R)=>{if(mt(R,"phflag"),T.length||R)throw new Error(
-"Contexts/pre-hash are not supported");return b}:g;function N(b){return c.create(ae(b))}function O(b){let T=_.secretKey;
-at(b,_.secretKey,"secretKey");let R=at(r(b),2*T,"hashedSecretKey"),j=E(R.slice(0,T)),H=R.slice(T,2*T),V=N(j);return{head:j,
-prefix:H,scalar:V}}function y(b){let{head:T,prefix:R,scalar:j}=O(b),H=i.multiply(j),V=H.toBytes();return{head:T,prefix:R,
-scalar:j,point:H,pointBytes:V}}function w(b){return y(b).pointBytes}function A(b=Uint8Array.of(),...T){let R=wr(...T);return N(
-r(I(R,at(b,void 0,"context"),!!s)))}function M(b,T,R={}){xt(R,{},{},"options"),b=vt(at(b,void 0,"message"));let j=z(R,"c\
-ontext");j!==void 0&&(j=vt(at(j,void 0,"context"))),s&&(b=s(b));let{prefix:H,scalar:V,pointBytes:l}=y(T),d=A(j,H,b),S=i.
-multiply(d).toBytes(),X=A(j,S,l,b),K=c.create(d+X*V);if(!c.isValid(K))throw new Error("sign failed: invalid s");let de=wr(
-S,c.toBytes(K));return at(de,_.signature,"result")}let $={zip215:z(o,"zip215")};function C(b,T,R,j=$){xt(j);let H=z(j,"c\
-ontext"),V=z(j,"zip215"),l=V===void 0?!!$.zip215:V,d=_.signature;b=vt(at(b,d,"signature")),T=at(T,void 0,"message"),R=vt(
-at(R,_.publicKey,"publicKey")),l!==void 0&&mt(l,"zip215"),I(Uint8Array.of(),H===void 0?Uint8Array.of():at(H,void 0,"cont\
-ext"),!!s),s&&(T=s(T));let S=d/2,X=b.subarray(0,S),K=ae(b.subarray(S,d)),de,Mr,Cr;try{de=e.fromBytes(R,l),Mr=e.fromBytes(
-X,l),Cr=i.multiplyUnsafe(K)}catch{return!1}if(!l&&de.isSmallOrder())return!1;let Hs=A(H,X,R,T);return Mr.add(de.multiplyUnsafe(
-Hs)).subtract(Cr).clearCofactor().is0()}let k=a.BYTES,_={secretKey:k,publicKey:k,signature:2*k,seed:k};function L(b){return b=
-b===void 0?h(_.seed):b,at(b,_.seed,"seed")}function U(b){return xe(b)&&b.length===_.secretKey}function F(b,T){T!==void 0&&
-mt(T,"zip215");try{return!!e.fromBytes(b,T===void 0?$.zip215:T)}catch{return!1}}let q={getExtendedPublicKey:y,randomSecretKey:L,
-isValidSecretKey:U,isValidPublicKey:F,toMontgomery(b){if(p===void 0)throw new Error("Montgomery conversion is not suppor\
+point" expected Point instance, got type='+typeof t)}validateMulInput(t,n){if(this.assertPoint(t),!Io(n,Be,this.Point.Fn.
+ORDER))throw new Error("invalid scalar")}runCT(t,n,o,r){let s=$o(t);return s===1?this.fixedWindowCT(t,n,o):this.wnafCachedCT(
+this.getWnafPrecomputes(s,t,o,r),n)}mulCT(t,n,o){return this.validateMulInput(t,n),this.runCT(t,n,this.bits,o)}mulCTBlinded(t,n,o){
+if(this.validateMulInput(t,n),this.randomBytes===void 0)throw new Error("randomBytes is required for scalar blinding");let r=this.
+Point.Fn.BITS+Ls,s=this.randomBytes(No);if(!Se(s)||s.length!==No)throw new Error("randomBytes returned invalid byte arra\
+y");s[0]=s[0]&63|128;let i=n+Bn(s)*this.Point.Fn.ORDER;return this.runCT(t,i,r,o)}fixedWindowCT(t,n,o){let r=pc,s=1<<r,i=Os(
+r),a=new Array(s);a[0]=this.ZERO;for(let l=1;l<s;l++)a[l]=a[l-1].add(t);let c=Math.ceil(o/r),d=this.ZERO;for(let l=c-1;l>=
+0;l--){if(l!==c-1)for(let m=0;m<r;m++)d=d.double();let h=Number(n>>BigInt(l*r)&i),p=a[0];for(let m=1;m<s;m++)p=m===h?a[m]:
+p;d=d.add(p)}return{p:d,f:d}}shouldBlind(t,n){return this.randomBytes===void 0?!1:n===Be?!0:t!==this.BASE?!1:(this.baseCanBeBlinded===
+void 0&&(this.baseCanBeBlinded=this.mulUnsafe(this.BASE,this.Point.Fn.ORDER).is0()),this.baseCanBeBlinded)}mulSecret(t,n,o,r){
+return this.shouldBlind(t,o)?this.mulCTBlinded(t,n,r):this.mulCT(t,n,r)}mulUnsafe(t,n,o){if(this.assertPoint(t),!Pt(n))throw new Error(
+"invalid scalar");let r=$o(t);if(r===1||n>=this.Point.Fn.ORDER)return Ac(this.Point,[t],[n],!0);let s=this.getWnafPrecomputes(
+r,t,this.bits,o);return this.wnafCachedCT(s,n).p}setWindowSize(t,n){this.assertPoint(t),mc(n,this.bits);let o=Math.ceil(
+(this.bits+Ls)/n)+1;yc(o*2**(n-1),this.Point.Fp.BYTES),Ds.set(t,n),this.wnafPrecomputes.delete(t)}hasWindowSize(t){return $o(
+t)!==1}};function Ac(e,t,n,o=!1){if(Oe(e),Fs(t,e),yt(o,"allowOversized"),wc(n,e.Fn,o?e.Fn.ORDER**hc:void 0),t.length!==n.
+length)throw new Error("arrays of points and scalars must have equal length");let r=t.map(i=>gc(i,4)),s=n.map(i=>xc(i,4));
+return Sc(e.ZERO,r,s)}function Ms(e,t,n){if(t){if(t.ORDER!==e)throw new Error("Field.ORDER must match order: Fp == p, Fn == n");return ue(t),t}else
+return In(e,{isLE:n})}function qs(e,t,n={},o){if(e!=="weierstrass"&&e!=="edwards")throw new Error('expected curve type "\
+weierstrass" or "edwards"');if(o===void 0&&(o=e==="edwards"),!t||typeof t!="object")throw new Error(`expected valid ${e}\
+ CURVE object`);xt(n);let r=e==="weierstrass"?"b":"d",s={};for(let c of["p","n","h","Gx","Gy","a",r]){let d=X(t,c);d!==void 0&&
+(s[c]=d)}for(let c of["p","n","h"]){let d=s[c];if(!(Pt(d)&&d!==Lo))throw new Error(`CURVE.${c} must be positive bigint`)}
+let i=Ms(s.p,X(n,"Fp"),o),a=Ms(s.n,X(n,"Fn"),o);for(let c of["Gx","Gy","a",r])if(!i.isValid(s[c]))throw new Error(`CURVE\
+.${c} must be valid field element of CURVE.Fp`);return t=Object.freeze({...t,...s}),{CURVE:t,Fp:i,Fn:a}}function Hs(e,t){
+return function(o){let r=e(o);return{secretKey:r,publicKey:t(r)}}}var vn=BigInt(0),Re=BigInt(1),Pn=BigInt(2),Tc=BigInt(4),Ws=BigInt(8);function Bc(e,t,n,o){let r=e.sqr(n),s=e.sqr(o),i=e.
+add(e.mul(t.a,r),s),a=e.add(e.ONE,e.mul(t.d,e.mul(r,s)));return e.eql(i,a)}function Gs(e,t={}){xt(t,{},{FpFnLE:"boolean"},
+"extraOpts");let n=t,o=qs("edwards",e,n,X(n,"FpFnLE")),{Fp:r,Fn:s}=o,i=o.CURVE,{h:a}=i;if(Te(r,i.a)!==1)throw new Error(
+"edwards: CURVE.a must be a square in Fp for complete addition formulas");if(Te(r,i.d)!==-1)throw new Error("edwards: CU\
+RVE.d must be a non-square in Fp for complete addition formulas");xt(n,{},{uvRatio:"function",randomBytes:"function"});let c=X(
+n,"randomBytes")??Oo,d=X(n,"uvRatio"),l=Pn<<BigInt(r.BYTES*8)-Re;if(!r.isLE)throw new RangeError("edwards: Fp must be li\
+ttle-endian");if(r.ORDER>=l>>Re)throw new RangeError("edwards: Fp needs a spare top bit for the sign of x, use wider Fp");
+function h(O){if(!r.isOdd)throw new Error("Field does not have .isOdd()");return r.isOdd(O)}let p=d===void 0?(O,y)=>{try{
+return{isValid:!0,value:r.sqrt(r.div(O,y))}}catch{return{isValid:!1,value:vn}}}:d;if(!Bc(r,i,i.Gx,i.Gy))throw new Error(
+"bad curve params: generator point");let m=r.eql(i.a,r.neg(r.ONE))?O=>r.neg(O):r.eql(i.a,r.ONE)?O=>O:O=>r.mul(i.a,O);function w(O,y,x=!1){
+let A=x?Re:vn;return jo("coordinate "+O,y,A,r.ORDER),y}function S(O){if(!(O instanceof g))throw new Error("EdwardsPoint \
+expected")}class g{static BASE=new g(i.Gx,i.Gy,r.ONE,r.mul(i.Gx,i.Gy));static ZERO=new g(r.ZERO,r.ONE,r.ONE,r.ZERO);static Fp=r;static Fn=s;X;Y;Z;T;constructor(y,x,A,U){
+this.X=w("x",y),this.Y=w("y",x),this.Z=w("z",A,!0),this.T=w("t",U),Object.freeze(this)}static CURVE(){return i}static fromAffine(y){
+if(y instanceof g)throw new Error("extended point not allowed");let{x,y:A}=y||{};return w("x",x),w("y",A),new g(x,A,r.ONE,
+r.mul(x,A))}static fromBytes(y,x=!1){let A=r.BYTES,{a:U,d:L}=i;y=_t(ut(y,A,"point")),yt(x,"zip215");let F=_t(y),N=y[A-1];
+F[A-1]=N&-129;let _=de(F),C=x?l:r.ORDER;jo("point.y",_,vn,C);let D=r.sqr(_),H=r.sub(D,r.ONE),W=r.sub(r.mulN(L,D),U),{isValid:b,
+value:B}=p(H,W);if(!b)throw new RangeError("bad point: invalid y coordinate");let R=h(B),v=(N&128)!==0;if(!x&&r.is0(B)&&
+v)throw new RangeError("bad point: x=0 and x_0=1");return v!==R&&(B=r.neg(B)),g.fromAffine({x:B,y:x?r.create(_):_})}static fromHex(y,x=!1){
+return g.fromBytes(As(y),x)}get x(){return this.toAffine().x}get y(){return this.toAffine().y}precompute(y=6,x=!0){return yt(
+x,"isLazy"),k.setWindowSize(this,y),x||this.multiply(Pn),this}assertValidity(){let y=this,{a:x,d:A}=i;if(y.is0())throw new RangeError(
+"bad point: ZERO");let{X:U,Y:L,Z:F,T:N}=y,_=r.sqr(U),C=r.sqr(L),D=r.sqr(F),H=r.sqr(D),W=r.mul(_,x),b=r.mul(r.add(W,C),D),
+B=r.add(H,r.mul(A,r.mul(_,C)));if(!r.eql(b,B))throw new RangeError("bad point: equation left != right (1)");let R=r.mul(
+U,L),v=r.mul(F,N);if(!r.eql(R,v))throw new RangeError("bad point: equation left != right (2)")}equals(y){S(y);let{X:x,Y:A,
+Z:U}=this,{X:L,Y:F,Z:N}=y,_=r.mul(x,N),C=r.mul(L,U),D=r.mul(A,N),H=r.mul(F,U);return r.eql(_,C)&&r.eql(D,H)}is0(){return this.
+equals(g.ZERO)}negate(){return new g(r.neg(this.X),this.Y,this.Z,r.neg(this.T))}double(){let{X:y,Y:x,Z:A}=this,U=r.sqr(y),
+L=r.sqr(x),F=r.mul(r.sqr(A),Pn),N=m(U),_=r.addN(y,x),C=r.sub(r.subN(r.sqr(_),U),L),D=r.addN(N,L),H=r.subN(D,F),W=r.subN(
+N,L),b=r.mul(C,H),B=r.mul(D,W),R=r.mul(C,W),v=r.mul(H,D);return new g(b,B,v,R)}add(y){S(y);let{d:x}=i,{X:A,Y:U,Z:L,T:F}=this,
+{X:N,Y:_,Z:C,T:D}=y,H=r.mul(A,N),W=r.mul(U,_),b=r.mul(r.mulN(F,x),D),B=r.mul(L,C),R=r.sub(r.subN(r.mulN(r.addN(A,U),r.addN(
+N,_)),H),W),v=r.subN(B,b),G=r.addN(B,b),Y=r.sub(W,m(H)),f=r.mul(R,v),u=r.mul(G,Y),T=r.mul(R,Y),Q=r.mul(v,G);return new g(
+f,u,Q,T)}subtract(y){return S(y),this.add(y.negate())}multiply(y){if(!s.isValidNot0(y))throw new RangeError("invalid sca\
+lar: expected 1 <= sc < curve.n");let{p:x,f:A}=k.mulSecret(this,y,a,j);return j([x,A])[0]}multiplyUnsafe(y){if(!s.isValid(
+y))throw new RangeError("invalid scalar: expected 0 <= sc < curve.n");return y===vn?g.ZERO:this.is0()||y===Re?this:k.mulUnsafe(
+this,y,j)}isSmallOrder(){return this.clearCofactor().is0()}isTorsionFree(){return k.mulUnsafe(this,i.n).is0()}toAffine(y){
+let x=this,A=y;if(A!=null&&typeof A!="bigint")throw new TypeError('"invertedZ" expected bigint, got type='+typeof A);let{
+X:U,Y:L,Z:F}=x,N=x.is0();A==null&&(A=N?r.create(Ws):r.inv(F));let _=r.mul(U,A),C=r.mul(L,A),D=r.mul(F,A);if(N)return{x:r.
+ZERO,y:r.ONE};if(!r.eql(D,r.ONE))throw new Error("invZ was invalid");return{x:_,y:C}}clearCofactor(){return a===Re?this:
+a===Pn?this.double():a===Tc?this.double().double():a===Ws?this.double().double().double():this.multiplyUnsafe(a)}toBytes(){
+let{x:y,y:x}=this.toAffine(),A=r.toBytes(x);return A[A.length-1]|=h(y)?128:0,A}toHex(){return Ss(this.toBytes())}toString(){
+return`<Point ${this.is0()?"ZERO":this.toHex()}>`}}let j=O=>Us(g,O),k=new jn(g,c);return k.bits>=6&&g.BASE.precompute(6),
+Object.freeze(g.prototype),Object.freeze(g),g}function Vs(e,t,n={}){if(Oe(e),typeof t!="function")throw new Error('"hash" function param is required');let o=t,r=n;xt(
+r,{},{adjustScalarBytes:"function",randomBytes:"function",domain:"function",prehash:"function",zip215:"boolean",mapToCurve:"\
+function",toMontgomery:"function",toMontgomerySecret:"function"});let s=X(r,"prehash"),{BASE:i,Fp:a,Fn:c}=e;if(!c.isLE)throw new RangeError(
+"eddsa: Fn must be little-endian");let d=o.outputLen,l=2*a.BYTES;if(d!==void 0&&(Ae(d,"hash.outputLen"),d!==l))throw new Error(
+`hash.outputLen must be ${l}, got ${d}`);let h=X(r,"randomBytes")??Oo,p=X(r,"toMontgomery"),m=X(r,"toMontgomerySecret"),
+w=X(r,"adjustScalarBytes"),S=w===void 0?b=>b:w,g=X(r,"domain"),j=g===void 0?(b,B,R)=>{if(yt(R,"phflag"),B.length||R)throw new Error(
+"Contexts/pre-hash are not supported");return b}:g;function k(b){return c.create(de(b))}function O(b){let B=_.secretKey;
+ut(b,_.secretKey,"secretKey");let R=ut(o(b),2*B,"hashedSecretKey"),v=S(R.slice(0,B)),G=R.slice(B,2*B),Y=k(v);return{head:v,
+prefix:G,scalar:Y}}function y(b){let{head:B,prefix:R,scalar:v}=O(b),G=i.multiply(v),Y=G.toBytes();return{head:B,prefix:R,
+scalar:v,point:G,pointBytes:Y}}function x(b){return y(b).pointBytes}function A(b=Uint8Array.of(),...B){let R=Bo(...B);return k(
+o(j(R,ut(b,void 0,"context"),!!s)))}function U(b,B,R={}){xt(R,{},{},"options"),b=_t(ut(b,void 0,"message"));let v=X(R,"c\
+ontext");v!==void 0&&(v=_t(ut(v,void 0,"context"))),s&&(b=s(b));let{prefix:G,scalar:Y,pointBytes:f}=y(B),u=A(v,G,b),T=i.
+multiply(u).toBytes(),Q=A(v,T,f,b),J=c.create(u+Q*Y);if(!c.isValid(J))throw new Error("sign failed: invalid s");let le=Bo(
+T,c.toBytes(J));return ut(le,_.signature,"result")}let L={zip215:X(r,"zip215")};function F(b,B,R,v=L){xt(v);let G=X(v,"c\
+ontext"),Y=X(v,"zip215"),f=Y===void 0?!!L.zip215:Y,u=_.signature;b=_t(ut(b,u,"signature")),B=ut(B,void 0,"message"),R=_t(
+ut(R,_.publicKey,"publicKey")),f!==void 0&&yt(f,"zip215"),j(Uint8Array.of(),G===void 0?Uint8Array.of():ut(G,void 0,"cont\
+ext"),!!s),s&&(B=s(B));let T=u/2,Q=b.subarray(0,T),J=de(b.subarray(T,u)),le,Go,Vo;try{le=e.fromBytes(R,f),Go=e.fromBytes(
+Q,f),Vo=i.multiplyUnsafe(J)}catch{return!1}if(!f&&le.isSmallOrder())return!1;let ui=A(G,Q,R,B);return Go.add(le.multiplyUnsafe(
+ui)).subtract(Vo).clearCofactor().is0()}let N=a.BYTES,_={secretKey:N,publicKey:N,signature:2*N,seed:N};function C(b){return b=
+b===void 0?h(_.seed):b,ut(b,_.seed,"seed")}function D(b){return Se(b)&&b.length===_.secretKey}function H(b,B){B!==void 0&&
+yt(B,"zip215");try{return!!e.fromBytes(b,B===void 0?L.zip215:B)}catch{return!1}}let W={getExtendedPublicKey:y,randomSecretKey:C,
+isValidSecretKey:D,isValidPublicKey:H,toMontgomery(b){if(p===void 0)throw new Error("Montgomery conversion is not suppor\
 ted for this curve");return p(e.fromBytes(b))},toMontgomerySecret(b){if(m===void 0)throw new Error("Montgomery conversio\
-n is not supported for this curve");return m(b)}};return Object.freeze(_),Object.freeze(q),Object.freeze({keygen:Ts(L,w),
-getPublicKey:w,sign:M,verify:C,utils:q,Point:e,lengths:_})}var vr=BigInt(1),Is=BigInt(2);var tc=BigInt(5),ec=BigInt(8),_r=BigInt("0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffed"),nc={p:_r,n:BigInt(
-"0x1000000000000000000000000000000014def9dea2f79cd65812631a5cf5d3ed"),h:ec,a:BigInt("0x7ffffffffffffffffffffffffffffffff\
+n is not supported for this curve");return m(b)}};return Object.freeze(_),Object.freeze(W),Object.freeze({keygen:Hs(C,x),
+getPublicKey:x,sign:U,verify:F,utils:W,Point:e,lengths:_})}var Co=BigInt(1),Ys=BigInt(2);var Oc=BigInt(5),Rc=BigInt(8),Mo=BigInt("0x7fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffed"),Ic={p:Mo,n:BigInt(
+"0x1000000000000000000000000000000014def9dea2f79cd65812631a5cf5d3ed"),h:Rc,a:BigInt("0x7ffffffffffffffffffffffffffffffff\
 fffffffffffffffffffffffffffffec"),d:BigInt("0x52036cee2b6ffe738cc740797779e89800700a4d4141d8ab75eb4dca135978a3"),Gx:BigInt(
 "0x216936d3cd6e53fec0a4e231fdd6dc5c692cc7609525a7b2c9562d608f25d51a"),Gy:BigInt("0x6666666666666666666666666666666666666\
-666666666666666666666666658")};function rc(e){let t=BigInt(10),n=BigInt(20),r=BigInt(40),o=BigInt(80),s=_r,a=e*e%s*e%s,c=wt(
-a,Is,s)*a%s,f=wt(c,vr,s)*e%s,u=wt(f,tc,s)*f%s,h=wt(u,t,s)*u%s,p=wt(h,n,s)*h%s,m=wt(p,r,s)*p%s,x=wt(m,o,s)*m%s,E=wt(x,o,s)*
-m%s,g=wt(E,t,s)*u%s;return{pow_p_5_8:wt(g,Is,s)*e%s,b2:a}}function _s(e){return e[0]&=248,e[31]&=127,e[31]|=64,e}var js=BigInt(
-"19681161376707505956807079304988542015446066515923890162744021073123829784752");function oc(e,t){let n=_r,r=rt(t*t*t,n),
-o=rt(r*r*t,n),s=rc(e*o).pow_p_5_8,i=rt(e*r*s,n),a=rt(t*i*i,n),c=i,f=rt(i*js,n),u=a===e,h=a===rt(-e,n),p=a===rt(-e*js,n);
-return u&&(i=c),(h||p)&&(i=f),ys(i,n)&&(i=rt(-i,n)),{isValid:u||h,value:i}}var Pr=Os(nc,{uvRatio:oc}),vs=Pr.Fp;function sc(e){
-let{y:t}=e;return vs.toBytes(vs.div(vr+t,vr-t))}function ic(e){let t=Pr.Fp.BYTES;return it(e,t),_s(Zn(e.subarray(0,t))).
-slice(0,t)}function ac(e){return Rs(Pr,Zn,Object.assign({adjustScalarBytes:_s,toMontgomery:sc,toMontgomerySecret:ic,zip215:!0},e))}
-var Nr=ac({});Tt();ee();ee();var Ps="suiprivkey",Ns="qpzry9x8gf2tvdw0s3jn54khce6mua7l",cc=[996825010,642813549,513874426,1027748829,705979059],dc=6;
-function ks(e){let t=e.trim(),n=/^[A-Za-z0-9+/]{44}$/.test(t)?Uint8Array.fromBase64(t):fc(t.toLowerCase());if(n[0]!==kt)
-throw new TypeError("Invalid key: the ledger accepts only Ed25519 keys.");return n.subarray(1)}function fc(e){let t=new RegExp(
-`^${Ps}1([${Ns}]{59})$`).exec(e)?.[1];if(t===void 0)throw new TypeError("Invalid key: expected suiprivkey1\u2026, or the base\
-64 form of a zero byte and 32 bytes.");let n=Array.from(t,s=>Ns.indexOf(s)),r=Array.from(Ps,s=>s.charCodeAt(0));if(uc([...r.
-map(s=>s>>5),0,...r.map(s=>s&31),...n])!==1)throw new TypeError("Invalid key: its checksum is wrong, so it may have a ty\
-po.");let o=n.slice(0,-dc).reduce((s,i)=>s+i.toString(2).padStart(5,"0"),"");return Uint8Array.from(o.match(/.{8}/g)??[],
-s=>Number.parseInt(s,2))}function uc(e){return e.reduce((t,n)=>cc.reduce((r,o,s)=>t>>25+s&1?r^o:r,(t&33554431)<<5^n),1)}var kr=32,Oe=class e{address;#e;#t;constructor(t){this.#e=Uint8Array.from(t),this.#t=Nr.getPublicKey(this.#e),this.address=
-te(this)}static generate(){return new e(Vr(kr))}static fromSeed(t){if(t.length!==kr)throw new RangeError(`A seed has ${kr}\
- bytes, not ${t.length}.`);return new e(t)}static parse(t){return new e(ks(t))}export(){return St([Uint8Array.of(kt),this.#e]).
-toBase64()}getKeyScheme(){return"ED25519"}getPublicKey(){return{toRawBytes:()=>this.#t.slice()}}sign(t){return Promise.resolve(
-Nr.sign(t,this.#e))}};zt();var lc=1024,$s="This is not a wallet's key file. Choose a file that this page or the command walrus generate-wallet has \
-saved.";function Ls(){let e=Oe.generate(),t=URL.createObjectURL(new Blob([`${e.export()}
-`],{type:"application/octet-stream"}));return W("a",{href:t,download:"wallet.key"}).click(),URL.revokeObjectURL(t),e.address}
-async function Ms(e,t){if(/\.(protocol|network)\.key$/.test(e.name))throw new Y("This is a storage node's key, which doe\
-s not belong in a page.");if(e.size>lc)throw new Y($s);let n=hc(await e.text()),r=(await Le(t)).find(o=>o.account===n.address);
-if(r)throw new Y(`This key controls the storage node ${bt(r.name)}. Use it only with the command, not in a page.`);return n}
-function hc(e){try{return Oe.parse(e)}catch(t){throw t instanceof TypeError?new Y($s,{cause:t}):t}}Pt();var Cs="walrus-wallet-unanswered:",pc=500,mc=3e4,yc=P({bytes:tt,done:tt,isVote:ft});function Us(e,t,n,r){let o=Cs+t.digest.
-toHex(),s=JSON.stringify({bytes:t.bytes.toBase64(),done:n.done,isVote:n.isVote??!1});return localStorage.setItem(o,s),Fs(
-e,o,s,r)}async function $r(e,t){let n=Object.entries(localStorage).filter(([o])=>o.startsWith(Cs)),r=[];for(let[o,s]of n)
-r.push((await Fs(e,o,s,t)).text);return r.length>0?r.join(" "):void 0}async function Fs(e,t,n,r){let o=le(n,yc);for(let s=pc;;s=
-Math.min(2*s,mc)){let i=await bc(e,o);if(i)return localStorage.removeItem(t),i;r(),await new Promise(a=>setTimeout(a,s))}}
-async function bc(e,{bytes:t,done:n,isVote:r}){try{return wc(await Qe(e,"transactions",Uint8Array.fromBase64(t)),n,r)}catch(o){
-let s=mr(o);return s===void 0?void 0:{isDone:s==="EExpiredTransaction"?void 0:!1,text:oe(s,r)}}}function wc({reason:e,cost:t},n,r){
-if(e===void 0)return{isDone:!0,text:n};let o=t.other>0n?`Only the fee of ${yt(t.other)} was spent.`:"Nothing was spent.";
-return{isDone:!1,text:`${oe(e,r)} ${o}`}}zt();At();ur();async function Ds(e,t,n){let{networkId:r,epoch:o,fees:s}=await Yt(e,void 0),i=await Zt(e,t,0,void 0);if(!i?.balance)throw new Y(
-`${pr} It needs some even for a transaction without a fee.`);let a={networkId:r,sender:t,nonce:i.nonce,expiryEpoch:o+1},
-c=await e.retries(void 0).run(()=>Qe(e,"simulate",n.transaction.toBytes(a)));if(c.reason!==void 0)throw new Y(oe(c.reason,
-n.isVote??!1));n.amount!==void 0&&gc(i.balance,n.amount,Me(s));let f=c.cost.storage+c.cost.write,u=c.cost.other-(n.amount??
-0n),h=2n*u>fn?2n*u:fn,p=un({...a,maxFee:u>0n?h:void 0},s?.defaultMaxFee),{maxFee:m}=p,x=[...f>0n?[["Storage, at today's \
-price",yt(f)]]:[],["Fee",m===void 0?"none":`${yt(u)}, and at most ${yt(m)}`]];return{header:p,effect:n.describe(c),costs:x}}
-function gc(e,t,n){if(t+n<=e)return;let r=ne(e>n?e-n:0n);throw new Y(`The wallet must keep ${ne(n)} WAL to be able to wi\
-thdraw. You can stake at most ${r} WAL.`)}var Lr="The gateway has not answered yet. This page keeps sending the same transaction, which cannot be applied twice.",
-Tn=class{#e;#t;#n;#r;#s=!1;constructor(t){this.#e=t}async attach(t,n){if(this.#t={panel:t,page:n},await this.#c(),this.#s)
-return;let r=await this.#a(async()=>{let o=await $r(this.#e,()=>this.#i(Lr));return o===void 0?void 0:{isDone:void 0,text:o}});
-r&&this.#i(r.text)}async act(t,n,r){let o=this.#n;if(!o||document.querySelector("dialog.wallet"))return;let s=new pn,i=this.#s?
-{isDone:!1,text:"An earlier transaction has not been answered yet. Wait for its outcome at the top of the page."}:await this.#a(
-()=>this.#o(t,r,o.account,o.fileName,s));i&&(s.showOutcome(i),i.isDone&&n.reset(),await s.closed,this.#t?.panel.catchFocus())}async#o(t,n,r,o,s){
-let i=this.#e,a=()=>{s.showProgress(Lr),this.#i(Lr)},c=async()=>{let E=await $r(i,a);if(E!==void 0)return this.#i(E),{isDone:!1,
-text:`Nothing new was sent, because an earlier transaction has been answered only now. ${E}`}},f=await c();if(f)return f;
-let u=await Jo(t,{gateway:i,owner:r.address,fields:n}),h=await Ds(i,r.address,u),p=["walrus",...u.command,"--wallet",o,"\
---url",i.url.href.replace(/\/$/,"")];if(!await s.ask(u.title,h,p.map(zo).join(" ")))return;let m=await c();if(m)return m;
-s.showProgress("Sending the transaction.");let x=await Us(i,await u.transaction.sign(h.header,r),u,a);return this.#i(x.text),
-x}async#a(t){this.#s=!0;try{return await t()}catch(n){return{isDone:!1,text:yr(n)}}finally{this.#s=!1}}#d(){this.#r=Ls(),
-this.#i("Your browser downloads the new key as wallet.key. Open that file to see its address. Keep a copy: whoever has t\
-he file has the WAL, and nobody can replace it.")}async#f(t){try{this.#n={account:await Ms(t,this.#e),fileName:t.name}}catch(r){
-this.#i(yr(r));return}let n=this.#r!==void 0&&this.#r!==this.#n.account.address;this.#r=void 0,this.#i(n?"The wallet is \
-open. This is another key than the one that you have just created.":"The wallet is open."),await this.#c(),this.#t?.panel.
-catchFocus()}async#u(){this.#n=void 0,this.#i("The wallet is closed."),await this.#c(),this.#t?.panel.catchFocus()}async#c(){
-let t=this.#n?.account.address;t===void 0?this.#t?.panel.showClosed(n=>{this.#f(n)},()=>this.#d()):this.#t?.panel.showOpen(
-t,()=>{this.#u()}),await this.#t?.page.invokeMethodAsync("ShowAccount",t??null)}#i(t){this.#t?.panel.say(t)}};var xc=3e4,qs;function Ll(e,t,n,r){let o=new $e(e),s=Ec(r);if(s!==void 0){o.showObstacle(s);return}qs??=Ac(n),qs.attach(
-o,t)}function Ec(e){if(!isSecureContext)return"This page has no wallet, because it was not loaded over HTTPS or from thi\
+666666666666666666666666658")};function jc(e){let t=BigInt(10),n=BigInt(20),o=BigInt(40),r=BigInt(80),s=Mo,a=e*e%s*e%s,c=wt(
+a,Ys,s)*a%s,d=wt(c,Co,s)*e%s,l=wt(d,Oc,s)*d%s,h=wt(l,t,s)*l%s,p=wt(h,n,s)*h%s,m=wt(p,o,s)*p%s,w=wt(m,r,s)*m%s,S=wt(w,r,s)*
+m%s,g=wt(S,t,s)*l%s;return{pow_p_5_8:wt(g,Ys,s)*e%s,b2:a}}function Xs(e){return e[0]&=248,e[31]&=127,e[31]|=64,e}var zs=BigInt(
+"19681161376707505956807079304988542015446066515923890162744021073123829784752");function vc(e,t){let n=Mo,o=ot(t*t*t,n),
+r=ot(o*o*t,n),s=jc(e*r).pow_p_5_8,i=ot(e*o*s,n),a=ot(t*i*i,n),c=i,d=ot(i*zs,n),l=a===e,h=a===ot(-e,n),p=a===ot(-e*zs,n);
+return l&&(i=c),(h||p)&&(i=d),$s(i,n)&&(i=ot(-i,n)),{isValid:l||h,value:i}}var Uo=Gs(Ic,{uvRatio:vc}),Zs=Uo.Fp;function Pc(e){
+let{y:t}=e;return Zs.toBytes(Zs.div(Co+t,Co-t))}function _c(e){let t=Uo.Fp.BYTES;return ct(e,t),Xs(to(e.subarray(0,t))).
+slice(0,t)}function kc(e){return Vs(Uo,to,Object.assign({adjustScalarBytes:Xs,toMontgomery:Pc,toMontgomerySecret:_c,zip215:!0},e))}
+var Fo=kc({});Ot();ne();ne();var Ks="suiprivkey",Qs="qpzry9x8gf2tvdw0s3jn54khce6mua7l",Nc=[996825010,642813549,513874426,1027748829,705979059],$c=6;
+function Js(e){let t=e.trim(),n=/^[A-Za-z0-9+/]{44}$/.test(t)?Uint8Array.fromBase64(t):Lc(t.toLowerCase());if(n[0]!==Lt)
+throw new TypeError("Invalid key: the ledger accepts only Ed25519 keys.");return n.subarray(1)}function Lc(e){let t=new RegExp(
+`^${Ks}1([${Qs}]{59})$`).exec(e)?.[1];if(t===void 0)throw new TypeError("Invalid key: expected suiprivkey1\u2026, or the base\
+64 form of a zero byte and 32 bytes.");let n=Array.from(t,s=>Qs.indexOf(s)),o=Array.from(Ks,s=>s.charCodeAt(0));if(Cc([...o.
+map(s=>s>>5),0,...o.map(s=>s&31),...n])!==1)throw new TypeError("Invalid key: its checksum is wrong, so it may have a ty\
+po.");let r=n.slice(0,-$c).reduce((s,i)=>s+i.toString(2).padStart(5,"0"),"");return Uint8Array.from(r.match(/.{8}/g)??[],
+s=>Number.parseInt(s,2))}function Cc(e){return e.reduce((t,n)=>Nc.reduce((o,r,s)=>t>>25+s&1?o^r:o,(t&33554431)<<5^n),1)}var Do=32,Ie=class e{address;#t;#n;constructor(t){this.#t=Uint8Array.from(t),this.#n=Fo.getPublicKey(this.#t),this.address=
+ee(this)}static generate(){return new e(tr(Do))}static fromSeed(t){if(t.length!==Do)throw new RangeError(`A seed has ${Do}\
+ bytes, not ${t.length}.`);return new e(t)}static parse(t){return new e(Js(t))}export(){return Bt([Uint8Array.of(Lt),this.#t]).
+toBase64()}getKeyScheme(){return"ED25519"}getPublicKey(){return{toRawBytes:()=>this.#n.slice()}}sign(t){return Promise.resolve(
+Fo.sign(t,this.#t))}};Kt();var Mc=1024,ei="This is not a wallet's key file. Choose a file that this page or the command walrus generate-wallet has \
+saved.",ti="This is a server's key, with which its S3 or its gateway keeps other people's files. It does not belong in a\
+ page.";function ni(){let e=Ie.generate(),t=URL.createObjectURL(new Blob([`${e.export()}
+`],{type:"application/octet-stream"}));return $("a",{href:t,download:"wallet.key"}).click(),URL.revokeObjectURL(t),e.address}
+async function oi(e,t,n){if(/^(buckets|gateway\.account)\.key$/.test(e.name))throw new tt(ti);if(/\.(protocol|network)\.key$/.
+test(e.name))throw new tt("This is a storage node's key, which does not belong in a page.");if(e.size>Mc)throw new tt(ei);
+let o=Uc(await e.text());if(n.includes(o.address))throw new tt(ti);let r=(await Xt(t)).find(s=>s.account===o.address);if(r)
+throw new tt(`This key controls the storage node ${bt(r.name)}. Use it only with the command, not in a page.`);return o}
+function Uc(e){try{return Ie.parse(e)}catch(t){throw t instanceof TypeError?new tt(ei,{cause:t}):t}}Tt();Zt();Eo();var qo="walrus-wallet-unanswered:",Fc=500,Dc=3e4,qc=I({bytes:z,done:z,isVote:it,height:M(V)});function ri(e,t,n,{header:o,
+height:r},s){let i=qo+t.digest.toHex(),a=JSON.stringify({bytes:t.bytes.toBase64(),done:n.done,isVote:n.isVote??!1,height:r});
+return ms(Ee(t.digest),o,n),localStorage.setItem(i,a),si(e,i,a,s)}async function Ho(e,t){let n=Object.entries(localStorage).
+filter(([r])=>r.startsWith(qo)),o=[];for(let[r,s]of n)o.push((await si(e,r,s,t)).text);return o.length>0?o.join(" "):void 0}
+async function si(e,t,n,o){let r=At(n,qc),s=Ee(Uint8Array.fromHex(t.slice(qo.length)));for(let i=Fc;;i=Math.min(2*i,Dc)){
+let a=await Hc(e,s,r);if(a)return localStorage.removeItem(t),ys(s,a),a;o(),await new Promise(c=>setTimeout(c,i))}}async function Hc(e,t,n){
+try{return ii(await nn(e,"transactions",Uint8Array.fromBase64(n.bytes)),n)}catch(o){let r=Ao(o);return r===void 0?void 0:
+Wc(e,t,n,r)}}async function Wc(e,t,n,o){let r={isDone:!1,text:ae(o,n.isVote)};if(o!=="EExpiredTransaction"&&o!=="EWrongN\
+once")return r;try{let s=await Ur(e,t,(n.height??0)+1);return s==="unknown"?{isDone:void 0,text:os}:s==="absent"?r:ii(s,
+n)}catch{return}}function ii({reason:e,cost:t,height:n},{done:o,isVote:r}){if(e===void 0)return{isDone:!0,text:o,height:n};
+let s=t.other>0n?`Only the fee of ${at(t.other)} was spent.`:"Nothing was spent.";return{isDone:!1,text:`${ae(e,r)} ${s}`,
+height:n}}var _n=class{#t=new CSSStyleSheet;#n;#e;#o=!0;constructor(){document.adoptedStyleSheets.push(this.#t),document.getElementById(
+"components-reconnect-modal")?.addEventListener("components-reconnect-state-changed",t=>{this.#o=t instanceof CustomEvent&&
+t.detail.state==="hide",this.#s()})}show(t,n){this.#n=t,this.#e=n,this.#t.replaceSync(`[data-account]:not([data-account=\
+"${n}"]) { display: none !important; }`),this.#s()}#s(){!this.#o||!document.querySelector(".wallet-notice")||this.#n?.invokeMethodAsync(
+"ShowAccount",this.#e??null)}};Zt();Kt();St();xo();async function ci(e,t,n){let{networkId:o,epoch:r,fees:s,head:i}=await oe(e,void 0),a=await re(e,t,0,void 0);if(!a?.balance)
+throw new tt(`${So} It needs some even for a transaction without a fee.`);let c={networkId:o,sender:t,nonce:a.nonce,expiryEpoch:r+
+1},{staked:d}=n.transaction,l=await ai(e,n,c);Ue(a.balance,d,s);let h=2n*(l.cost.other-d),p=h>pn?h:pn,m=mn({...c,maxFee:h>
+0n?p:void 0},s?.defaultMaxFee),{maxFee:w}=m,S=w===void 0?l:await ai(e,n,m),g=S.cost.storage+S.cost.write,j=[...g>0n?[["S\
+torage, at today's price",at(g)]]:[],["Fee",w===void 0?"none":`${at(S.cost.other-d)}, and at most ${at(w)}`]];return{header:m,
+height:i.height??0,effect:n.describe(S),costs:j}}async function ai(e,t,n){let o=await e.retries(void 0).run(()=>nn(e,"si\
+mulate",t.transaction.toBytes(n)));if(o.reason!==void 0)throw new tt(ae(o.reason,t.isVote??!1));return o}var Wo="The gateway has not answered yet. This page keeps sending the same transaction, which cannot be applied twice.",
+Gc="An earlier transaction has not been answered yet. Wait for its outcome at the top of the page.",Nn=class{#t;#n=new _n;#e;#o;#s;#r=!1;constructor(t){
+this.#t=t,bs(()=>this.#p())}async attach(t,n){if(this.#e={panel:t,page:n},this.#h(),this.#r)return;let o=await this.#d(()=>Ho(
+this.#t,()=>this.#i(Wo))).catch(gn);o!==void 0&&this.#i(o)}async act(t,n,o){let r=this.#o;if(!r||document.querySelector(
+"dialog.wallet"))return;let s=new xn,i=this.#r?kn(Gc):await this.#a(t,o,r.account,r.fileName,s).catch(a=>kn(gn(a)));i&&(s.
+showOutcome(i),i.isDone&&n.reset())}async#a(t,n,o,r,s){let i=this.#t,a=()=>{s.showProgress(Wo),this.#i(Wo)},c=await this.#d(
+()=>this.#c(a));if(c)return c;let d=await us(t,{gateway:i,owner:o.address,fields:n}),l=await ci(i,o.address,d),h=ps(l.header,
+d),p=["walrus",...d.command,"--wallet",r,"--url",i.url.href.replace(/\/$/,"")];if(await s.ask(d.title,l,p.map(rs).join("\
+ ")))return this.#d(async()=>{let m=await this.#c(a);if(m)return m;if(h())return kn("This was sent already, from another\
+ tab. It was not sent again.");s.showProgress("Sending the transaction.");let w=await ri(i,await d.transaction.sign(l.header,
+o),d,l,a);return this.#i(w.text),w})}async#c(t){let n=await Ho(this.#t,t);if(n!==void 0)return this.#i(n),kn(`Nothing ne\
+w was sent, because an earlier transaction has been answered only now. ${n}`)}async#d(t){this.#r=!0;try{return await t()}finally{
+this.#r=!1}}#u(){this.#s=ni(),this.#i("Your browser downloads the new key as wallet.key. Open that file to see its addre\
+ss. Keep a copy: whoever has the file has the WAL, and nobody can replace it.")}async#l(t){try{this.#o={account:await oi(
+t,this.#t,this.#e?.panel.serverAccounts??[]),fileName:t.name}}catch(o){this.#i(gn(o));return}let n=this.#s!==void 0&&this.#s!==
+this.#o.account.address;this.#s=void 0,this.#i(n?"The wallet is open. This is another key than the one that you have jus\
+t created.":"The wallet is open."),this.#h()}#f(){this.#o=void 0,this.#i("The wallet is closed."),this.#h()}#h(){if(!this.#e)
+return;let{panel:t,page:n}=this.#e,o=this.#o?.account.address;o===void 0?t.showClosed(r=>{this.#l(r)},()=>this.#u()):t.showOpen(
+o,()=>this.#f()),this.#n.show(n,o),this.#p()}#p(){gs(this.#o&&this.#e?Sn(this.#e.panel.networkId,this.#o.account.address):
+[])}#i(t){this.#e?.panel.say(t)}};function kn(e){return{isDone:!1,text:e}}var Vc=3e4,di;function jh(e,t,n,o){let r=new Ce(e),s=Yc(o);if(s!==void 0){r.showObstacle(s);return}di??=zc(n),di.attach(
+r,t)}function Yc(e){if(!isSecureContext)return"This page has no wallet, because it was not loaded over HTTPS or from thi\
 s computer. Anybody on the way could change it and take your key. Use HTTPS, or the walrus command.";if(!("fromHex"in Uint8Array))
 return"This page has no wallet, because this browser is too old. Use Chrome 140, Firefox 133, Safari 18.2 or a later one\
 .";if(e.some(t=>URL.canParse(t)&&new URL(t).origin===location.origin))return"This page has no wallet, because stored web\
  pages are served from the same host and port, and could take your key. Use the walrus command, or ask the operator to g\
-ive the dashboard an address of its own."}function Ac(e){let t=new Tn(new Wt(e,{maxAttempts:2,timeout:xc}));return document.
-addEventListener("submit",n=>{let r=n.target;if(!(r instanceof HTMLFormElement)||r.dataset.wallet===void 0)return;n.preventDefault();
-let o=new Map([...new FormData(r,n.submitter)].map(([s,i])=>[s,String(i)]));t.act(r.dataset.wallet,r,o)}),t}export{Ll as attach};
+ive the dashboard an address of its own."}function zc(e){let t=new Nn(new Vt(e,{maxAttempts:2,timeout:Vc}));return or(),
+document.addEventListener("submit",n=>{let o=n.target;if(!(o instanceof HTMLFormElement)||o.dataset.wallet===void 0)return;
+n.preventDefault();let r=new Map([...new FormData(o,n.submitter)].map(([s,i])=>[s,String(i)]));t.act(o.dataset.wallet,o,
+r)}),t}export{jh as attach};
 /*! Bundled license information:
 
 @noble/curves/utils.js:

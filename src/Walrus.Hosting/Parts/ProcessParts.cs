@@ -90,6 +90,9 @@ internal sealed record ProcessParts
     /// <summary>The event log. By default, only the newest events are kept, in memory.</summary>
     public ILedgerEventLog Events { get; init; } = new MemoryEventLog();
 
+    /// <summary>The log for the outcomes of transactions and proposals.</summary>
+    public ILedgerEventLog Receipts { get; init; } = new MemoryEventLog();
+
     /// <summary>Persists the progress of the journal scrub.</summary>
     public ILedgerBookmark JournalScrubBookmark { get; init; } = new MemoryLedgerBookmark();
 

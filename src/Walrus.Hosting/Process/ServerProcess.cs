@@ -51,6 +51,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     private StateFolder? _state;
     private string? _stateObstacle;
     private ILedgerEventLog _events = new MemoryEventLog();
+    private ILedgerEventLog _receipts = new MemoryEventLog();
 
     private ServerProcess(ServerOptions options, KeyRing keys, Genesis? given, DatabaseStatus database, TimeProvider time)
     {
@@ -138,6 +139,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         _state?.Dispose();
         await _checkpoints.DisposeAsync();
         await _events.DisposeAsync();
+        await _receipts.DisposeAsync();
         await _journal.DisposeAsync();
         await Task.WhenAll(_inUseMarks.Select(static mark => mark.DisposeAsync().AsTask()));
         _follower?.Dispose();
@@ -237,6 +239,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     {
         (_state, _stateObstacle) = StateFolder.TryOpen(data);
         _events = new LocalEventLog(data.Events, NetworkId.Of(genesis).Bytes) { MaxBytes = _options.EventLogSize ?? long.MaxValue };
+        _receipts = new LocalEventLog(data.Receipts, NetworkId.Of(genesis).Bytes) { TrimmedWith = _events };
     }
 
     /// <summary>Adds the parts with which the process follows the ledger, and keeps its state between starts.</summary>
@@ -244,6 +247,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     {
         Snapshots = LedgerData is null ? null : new LocalLedgerSnapshots(LedgerData.Snapshots),
         Events = _events,
+        Receipts = _receipts,
         State = _state,
         StateObstacle = _stateObstacle,
         JournalScrubBookmark = LedgerData is null
