@@ -6,6 +6,7 @@ using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Accounts;
 
 namespace Walrus.Cli.Staking;
 
