@@ -242,7 +242,7 @@ internal static class ActorExtensions
         services.AddSingleton<ProofBook>().AddSingleton<IncidentLog>().AddSingleton<EpochIndex>().AddSingleton<EpochArchive>();
         services.AddSingleton<StakeBook>().AddSingleton<YieldBook>().AddSingleton<ProposalBook>();
         services.AddSingleton<CommitteeProbe>();
-        services.AddSingleton<NeededBlobs>().AddSingleton<NetworkSurvey>().AddSingleton<LayoutMonitor>();
+        services.AddSingleton<RestoreHold>().AddSingleton<NeededBlobs>().AddSingleton<NetworkSurvey>().AddSingleton<LayoutMonitor>();
     }
 
     /// <summary>Registers the storage node clients, which every role needs.</summary>

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Walrus.Core.Buffers;
 using Walrus.Core.Platforms;
 using Walrus.Hosting.Backups;
+using Walrus.Hosting.Backups.Restoring;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
@@ -62,13 +63,20 @@ internal static class WalrusServer
         }
 
         if (BackupCommands.IsAskedFor(args))
-            return await BackupCommands.RunAsync(args);
+            return await BackupCommands.RunAsync(args, (start, addServices) => ServeForRestoreAsync(start, addServices, configure));
 
         // Register the signal handlers first. Until then, a signal terminates the process immediately.
         using StopRequest stop = new();
         return ServeCommand.IsAskedFor(args)
             ? await new ServeCommand().RunAsync(args, start => ServeAsync(start, configure, stop))
             : await new ServerCommand().RunAsync(args, given => ServeAsync(ServerStart.With(given), configure, stop));
+    }
+
+    private static async Task ServeForRestoreAsync(
+        ServerStart start, Action<IServiceCollection> addServices, Action<IHostApplicationBuilder>? configure)
+    {
+        using StopRequest stop = new();
+        await ServeAsync(start, configure + (builder => addServices(builder.Services)), stop);
     }
 
     private static async Task<int> ServeAsync(ServerStart start, Action<IHostApplicationBuilder>? configure, StopRequest stop)
@@ -283,6 +291,7 @@ internal static class WalrusServer
         if (warnings.OfType<string>().ToArray() is [_, ..] texts)
             builder.Services.AddSingleton(new ProcessWarnings(texts));
         builder.AddWalrus(process.Parts);
+        RestoreWatch.AddTo(builder.Services, options);
         DatabaseWatch.AddIfInCluster(builder.Services, process);
         builder.Services.AddIncidentMessages(options);
         ConversionOffer.AddIfDefaultIsBalanced(builder.Services, options);

@@ -41,7 +41,8 @@ internal static class NodeServices
     private static RepairBudget CreateBudget(IServiceProvider services)
     {
         ReadPause challenge = services.GetRequiredService<ReadPause>();
-        return new RepairBudget(isPaused: () => challenge.IsOn, services.GetRequiredService<NetworkClock>().Underlying);
+        RestoreHold restore = services.GetRequiredService<RestoreHold>();
+        return new RepairBudget(isPaused: () => challenge.IsOn || restore.IsOn, services.GetRequiredService<NetworkClock>().Underlying);
     }
 
     private static ChallengeMembers CreateChallengeMembers(IServiceProvider services)

@@ -10,7 +10,7 @@ namespace Walrus.Cli.Backups;
 /// </summary>
 internal static class BackupCommands
 {
-    private const string FromDisks = "--from-disks";
+    private const string FromDisks = "--from-disks", From = "--from";
 
     public static Command CreateBackup(CommandConsole console) => Forward(
         console,
@@ -25,6 +25,13 @@ internal static class BackupCommands
     public static Command CreateRestore(CommandConsole console) => Forward(
         console,
         new Command("restore", "Restores a backup, or the recovery copies on the disks. The server must be stopped."),
+        new Option<string>(From)
+        {
+            Description = "Restore everything from this folder or s3://BUCKET/PREFIX, and run the server until its blobs are back.",
+            HelpName = "TARGET",
+        },
+        new Option<string>("--encryption-key-file") { Description = $"The key of {From}.", HelpName = "FILE" },
+        new Option<string>("--backup") { Description = $"The backup in {From}; by default, the newest.", HelpName = "NUMBER" },
         Flag.Create(FromDisks, "Rebuild the data folder from the server's --disks. FILE is then optional, and gives only the keys."),
         Flag.Create("--discard-newer", "Go back although the disks or the data folder have a newer ledger."),
         new Option<string>("--only") { Description = "Restore one part.", HelpName = "keys|ledger|names" }
@@ -43,8 +50,8 @@ internal static class BackupCommands
             Description = "The server's own options, such as --data DIR or --journal postgres. Its environment variables apply too.",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        if (Array.Find(options, static option => option.Name == FromDisks) is { } fromDisks)
-            RequireEither(command, file, fromDisks);
+        if (Array.FindAll(options, static option => option.Name is FromDisks or From) is [_, ..] sources)
+            RequireEither(command, file, sources);
         command.Arguments.Add(file);
         command.Arguments.Add(serverOptions);
         return new ForwardedCommand(console, command, ReadArguments) { SharesTerminal = true }.With(options);
@@ -55,13 +62,14 @@ internal static class BackupCommands
             parsed.GetValue(file) is { } first ? [first, .. parsed.GetValue(serverOptions) ?? []] : parsed.GetValue(serverOptions) ?? [];
     }
 
-    private static void RequireEither(Command command, Argument<string> file, Option<string> fromDisks)
+    private static void RequireEither(Command command, Argument<string> file, Option<string>[] sources)
     {
         file.Arity = ArgumentArity.ZeroOrOne;
         command.Validators.Add(result =>
         {
-            if (result.GetResult(file) is not { Tokens.Count: > 0 } && result.GetResult(fromDisks) is not { Implicit: false })
-                result.AddError($"Name the archive as FILE, or use {FromDisks}.");
+            bool hasOtherSource = sources.Any(source => result.GetResult(source) is { Implicit: false });
+            if (result.GetResult(file) is not { Tokens.Count: > 0 } && !hasOtherSource)
+                result.AddError($"Name the archive as FILE, or use {FromDisks} or {From}.");
         });
     }
 }

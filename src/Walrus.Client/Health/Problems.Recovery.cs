@@ -27,6 +27,14 @@ internal static partial class Problems
         IsEvent = true,
     };
 
+    public static readonly ProblemKind Restoring = new("restoring", Risk.FailsRequests)
+    {
+        Title = new("The files are coming back from a backup", "The files were coming back from a backup"),
+        Cause = "`walrus restore --from` has not brought every blob back yet. Reads of the others get 503, and the epoch stands still.",
+        Remedy = "Wait, and keep the backup's target connected. If the details name an obstacle, remove it.",
+        Manual = "run/backup.md#restore-from-a-target",
+    };
+
     public static readonly ProblemKind RecoveryBehind = new("recovery_behind", Risk.WeakensProtection)
     {
         Title = new("No disk has a current recovery copy", "No disk had a current recovery copy"),

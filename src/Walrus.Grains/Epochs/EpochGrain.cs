@@ -10,6 +10,7 @@ using Walrus.Ledger.Transactions;
 using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Challenges;
 using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Placement;
 using Walrus.Runtime.Replication.Replica;
@@ -50,7 +51,7 @@ internal interface IChallengeRounds : IGrainWithIntegerKey
 [WalrusGrain("epoch")]
 internal sealed partial class EpochGrain(
     LedgerReplica replica, AccountSubmitters submitters, NetworkClock clock, ISiloStatusOracle silos, ExpiryGuard expiry,
-    ILogger<EpochGrain> logger)
+    RestoreHold restore, ILogger<EpochGrain> logger)
     : Grain, IEpochGrain, IChallengeRounds
 {
     private readonly OverdueSync _sync = new(replica, submitters, clock, logger);
@@ -97,8 +98,9 @@ internal sealed partial class EpochGrain(
     /// <summary>Takes the next step toward the next committee, if that step is due.</summary>
     private async Task RotateCommitteeAsync()
     {
+        // Until a restore has brought the blobs back, no blob may expire and no node may be judged.
         EpochReport rotation = InspectRotation();
-        if (!IsDue(rotation.Due))
+        if (restore.IsOn || !IsDue(rotation.Due))
             return;
 
         // The stage is Open while the nodes vote, and Closing once the next committee has been selected.

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Walrus.Client.Files;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
+using Walrus.Hosting.Backups.Restoring;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
@@ -19,7 +20,7 @@ namespace Walrus.Hosting.Backups;
 /// Implements <c>Walrus.Server backup</c> and <c>restore</c>, which <c>walrus</c> runs under the same names. They read the options and the
 /// configuration as the server does, so they find the same stores.
 /// </summary>
-internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<IConfigurationBuilder> configure)
+internal sealed partial class BackupCommands(TextWriter output, TextWriter error, Func<IConfigurationBuilder> configure)
 {
     private const int Done = 0, Failed = 1, WrongUsage = 2;
 
@@ -55,10 +56,11 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 
     public static bool IsAskedFor(string[] args) => args is ["backup" or "restore", ..];
 
-    public static Task<int> RunAsync(string[] args) =>
+    public static Task<int> RunAsync(string[] args, RunServer runServer) =>
         new BackupCommands(Console.Out, Console.Error, static () => Host.CreateApplicationBuilder().Configuration)
         {
             ReadAnswer = Console.IsInputRedirected || Console.IsErrorRedirected ? null : Console.ReadLine,
+            RunServer = runServer,
         }.InvokeAsync(args);
 
     public async Task<int> InvokeAsync(string[] args)
@@ -76,6 +78,8 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             IConfiguration configuration = configure().AddInMemoryCollection(server.Given(parsed)).Build();
             ServerOptions options = ServedBackups.ReadOptions(configuration);
             await EntraSignIn.ApplyAsync(options.AzureSettings, cancellationToken);
+            if (!isBackup && parsed.GetValue(_from) is not null)
+                return await RestoreFromTargetAsync(options, configuration, parsed, server.GivenByName(parsed), cancellationToken);
             return isBackup
                 ? await BackUpAsync(options, parsed, cancellationToken)
                 : await RestoreAsync(options, configuration, parsed, RepeatOptions(server.GivenByName(parsed)), cancellationToken);
@@ -83,6 +87,10 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 
         ParseResult result = new RootCommand { command }.Parse(args, ServerArguments.Parsing);
         InvocationConfiguration invocation = new() { Output = output, Error = error, EnableDefaultExceptionHandler = false };
+
+        // After Ctrl-C, the server of --from needs time to stop, and has a limit of its own.
+        if (result.GetResult(_from) is not null)
+            invocation.ProcessTerminationTimeout = TimeSpan.FromHours(1);
         if (result.Errors.Count == 0)
             return await result.InvokeAsync(invocation);
 
@@ -94,14 +102,16 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     {
         Command command = new("restore", "Restores a backup, or the recovery copies on the disks. The server must be stopped.")
         {
-            _file, _fromDisks, _only, _replace, _discardNewer, _dryRun, _yes,
+            _file, _from, _keyFile, _backup, _fromDisks, _only, _replace, _discardNewer, _dryRun, _yes,
         };
         _file.Arity = ArgumentArity.ZeroOrOne;
         command.Validators.Add(result =>
         {
             bool fromDisks = result.GetValue(_fromDisks);
-            if (!fromDisks && result.GetResult(_file) is not { Tokens.Count: > 0 })
-                result.AddError("Name the archive as FILE, or use --from-disks.");
+            if (FindMisuseOfTarget(result) is { } misuse)
+                result.AddError(misuse);
+            else if (!fromDisks && result.GetResult(_from) is null && result.GetResult(_file) is not { Tokens.Count: > 0 })
+                result.AddError("Name the archive as FILE, or use --from-disks or --from.");
             else if (fromDisks && result.GetResult(_only) is { Tokens: [{ Value: not "keys" }] })
                 result.AddError("--from-disks restores the ledger and the names together. Leave out --only, or use --only keys.");
         });
@@ -202,14 +212,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             options = await ServedBackups.ChooseTargetAsync(options, configuration, archive);
             if (fromDisks && configuration[OptionTable.Disks.Option.Key] is null)
                 options = await ServedBackups.UseCurrentDisksAsync(options);
-            RestoreRequest request = new(options, TimeProvider.System, progress)
-            {
-                Only = only,
-                Replaces = parsed.GetValue(_replace),
-                DiscardsNewer = parsed.GetValue(_discardNewer),
-                SkipsPackedFiles = parsed.GetValue(_withoutPacked),
-                AgreeAsync = plan => AgreeAsync(plan, parsed, repeated, progress, cancellationToken),
-            };
+            RestoreRequest request = CreateRequest(options, parsed, repeated, progress, cancellationToken) with { Only = only };
             Restore restore = fromDisks
                 ? await DiskRestore.PrepareAsync(request, archive, cancellationToken)
                 : new ArchiveRestore(request, archive!);
@@ -219,20 +222,10 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             return restored;
         });
         if (result is null)
-        {
-            await error.WriteLineAsync("Nothing was changed.", CancellationToken.None);
-            return parsed.GetValue(_dryRun) ? Done : Failed;
-        }
+            return await ReportUnchangedAsync(parsed);
 
         await (fromDisks ? ReportRecoveryAsync(options, parsed, result) : ReportRestoreAsync(options, parsed, result, only));
-        if (result.Replaced is { } replaced)
-        {
-            string scope = result.Ledger is null ? "--only names" : "--discard-newer";
-            string command = $"walrus restore {ServedServer.Quote(replaced)} --replace {scope}{repeated}";
-            string time = result.Ledger is null ? "24 hours" : "24 hours, or two epochs if that is less";
-            await error.WriteLineAsync($"For {time}, this command undoes the restore: {command.Visible()}", CancellationToken.None);
-        }
-
+        await ReportUndoAsync(result, repeated);
         if (grown is not null)
             await error.WriteLineAsync(grown, CancellationToken.None);
         if (isDrill)
@@ -243,6 +236,32 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
         }
 
         return Done;
+    }
+
+    private RestoreRequest CreateRequest(
+        ServerOptions options, ParseResult parsed, string repeated, ProgressLog progress, CancellationToken cancellationToken) =>
+        new(options, TimeProvider.System, progress)
+        {
+            Replaces = parsed.GetValue(_replace),
+            DiscardsNewer = parsed.GetValue(_discardNewer),
+            SkipsPackedFiles = parsed.GetValue(_withoutPacked),
+            AgreeAsync = plan => AgreeAsync(plan, parsed, repeated, progress, cancellationToken),
+        };
+
+    private async Task<int> ReportUnchangedAsync(ParseResult parsed)
+    {
+        await error.WriteLineAsync("Nothing was changed.");
+        return parsed.GetValue(_dryRun) ? Done : Failed;
+    }
+
+    private async Task ReportUndoAsync(RestoreResult? result, string repeated)
+    {
+        if (result?.Replaced is not { } replaced)
+            return;
+        string scope = result.Ledger is null ? "--only names" : "--discard-newer";
+        string command = $"walrus restore {ServedServer.Quote(replaced)} --replace {scope}{repeated}";
+        string time = result.Ledger is null ? "24 hours" : "24 hours, or two epochs if that is less";
+        await error.WriteLineAsync($"For {time}, this command undoes the restore: {command.Visible()}");
     }
 
     /// <summary>Prints the plan, and asks the operator if there is a terminal.</summary>

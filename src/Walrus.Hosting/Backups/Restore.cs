@@ -48,6 +48,12 @@ internal sealed record RestoreRequest(ServerOptions Options, TimeProvider Time, 
 
     public bool SkipsPackedFiles { get; init; }
 
+    /// <summary>The blobs that the server must fetch from a backup's target, or null if the nodes' disks have them.</summary>
+    public RefillState? Refill { get; init; }
+
+    /// <summary>Whether the existing ledger and names are only the remains of an interrupted restore, which no server has used.</summary>
+    public bool IsRepeated { get; init; }
+
     /// <summary>Receives the plan before anything changes. If it returns false, the restore stops.</summary>
     public Func<RestorePlan, Task<bool>> AgreeAsync { get; init; } = static _ => Task.FromResult(true);
 }
@@ -112,7 +118,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
             return null;
 
         DateTimeOffset? date = withLedger ? await new RestoreDates(Options).ChooseAsync(_store!, request.Time, cancellationToken) : null;
-        string? replaced = obstacles.HasLedger || obstacles.HasNames ? await ArchiveReplacedAsync(withLedger, cancellationToken) : null;
+        bool replacesData = (obstacles.HasLedger || obstacles.HasNames) && !request.IsRepeated;
+        string? replaced = replacesData ? await ArchiveReplacedAsync(withLedger, cancellationToken) : null;
         int keys = parts.HasFlag(BackupParts.Keys) ? RestoreKeys(obstacles.OtherKeys, withLedger) : 0;
         RestoreChoices();
         if (withLedger)
@@ -201,7 +208,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     private async Task FinishAsync(DateTimeOffset date, CancellationToken cancellationToken)
     {
         RecordRestore(date);
-        await _store!.FinishRestoreAsync(date, cancellationToken);
+        RestoreNote note = new(date) { Refill = request.Refill, ReplacesOriginal = request.Refill is not null && Options.TakesOver };
+        await _store!.SaveNoteAsync(note, cancellationToken);
     }
 
     private BackupParts ChooseParts(CatalogBackup? catalog)
@@ -257,7 +265,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
             inTheWay.Add($"a ledger in {_store!.Place}");
         if (hasNames)
             inTheWay.Add($"a database of S3's names in {catalog!.Place}");
-        return inTheWay.Count == 0 || request.Replaces
+        return inTheWay.Count == 0 || request.Replaces || request.IsRepeated
             ? found
             : throw Refuse($"There is already {string.Join(", and ", inTheWay)}. With --replace, the restore moves existing data aside.");
     }
@@ -275,7 +283,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         bool mayGetSlivers = _takeover.IsNewFolder || _takeover.OpensSlivers;
         if (createsLedger && mayGetSlivers && traces.FirstOrDefault(_takeover.IsOfAnotherFolder) is { } slivers)
             throw Refuse(Takeover.Explain(slivers.Data));
-        if (!_takeover.IsNewFolder)
+        if (!_takeover.IsNewFolder || request.IsRepeated)
             return;
         if (hasLedger && (Options.Journal != StorageKind.Local || Options.LedgerFolder is not null))
             throw Refuse(Takeover.Explain($"the ledger in {_store!.Place}"));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 using Walrus.Client.Text;
 using Walrus.S3.Catalog;
 
@@ -26,6 +27,10 @@ internal sealed record RestorePlan(string Source, DateTimeOffset Time, bool Rest
     /// <summary>The number of packed files whose bytes the archive lacks.</summary>
     public long MissingFiles { get; init; }
 
+    /// <summary>The size of the blobs that come from a backup's target, or null if the nodes' disks have them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? BytesToFetch { get; init; }
+
     /// <summary>The names of the environment variables that the server had at its last start.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];
 
@@ -35,6 +40,8 @@ internal sealed record RestorePlan(string Source, DateTimeOffset Time, bool Rest
         yield return $"The restore goes back to {Source} of {Format(Time)}.";
         foreach (string data in Replaces)
             yield return $"It moves aside {data}.";
+        if (BytesToFetch is { } bytes)
+            yield return $"It fetches {HumanText.Size(bytes)} of blobs, and encodes them for the nodes.";
         foreach (string line in RestoresLedger || RestoresNames ? DescribeObjects() : [])
             yield return line;
         if (MissingFiles > 0 && (RestoresLedger || RestoresNames))
@@ -58,6 +65,12 @@ internal sealed record RestorePlan(string Source, DateTimeOffset Time, bool Rest
             yield break;
         }
 
+        if (Difference is null && BytesToFetch is not null)
+        {
+            yield return "Every change since then is lost. Objects and access keys that were deleted since are back.";
+            yield break;
+        }
+
         if (Difference is not { } difference)
         {
             yield return "It cannot tell which objects and access keys have changed since then, because it has no names to compare. "
@@ -76,7 +89,7 @@ internal sealed record RestorePlan(string Source, DateTimeOffset Time, bool Rest
             yield break;
 
         if (difference.DeletedObjects > 0)
-            yield return $"It lists {HumanText.Count(difference.DeletedObjects, "deleted object")} again, whose bytes may be gone.";
+            yield return $"It lists {HumanText.Count(difference.DeletedObjects, "deleted object")} again{DescribeBytes()}.";
         if (difference.DeletedKeys is [_, ..] revived)
             yield return $"Warning: These deleted access keys will work again: {List(revived)}.";
         if (difference.ChangedKeys is [_, ..] changed)
@@ -84,6 +97,8 @@ internal sealed record RestorePlan(string Source, DateTimeOffset Time, bool Rest
         if (difference.NewerKeys is [_, ..] dropped)
             yield return $"These newer access keys will stop working: {List(dropped)}.";
     }
+
+    private string DescribeBytes() => BytesToFetch is null ? ", whose bytes may be gone" : "";
 
     private string DescribeLocks() => RestoresLedger
         ? "The older ledger does not know these locks, so the nodes will delete the bytes."

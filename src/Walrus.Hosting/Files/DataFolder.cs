@@ -42,6 +42,9 @@ internal sealed record DataFolder(string Root)
     /// </summary>
     public string RestoredNames => Of("restored-names");
 
+    /// <summary>The target from which a restore brings the blobs back. The restore writes it, and <c>RefillJob</c> removes it.</summary>
+    public string RefillSource => Of("refill-source");
+
     /// <summary>The recovery copies and take-overs that the operator has given up. A restore or a start adds to it.</summary>
     public string DiscardedCopies => Of("discarded-copies");
 
@@ -133,6 +136,9 @@ internal sealed record DataFolder(string Root)
 
     /// <summary>S3's address and root key, for commands. <c>S3Host</c> writes it at each start.</summary>
     public string S3Environment => Of("s3.env");
+
+    /// <summary>The cluster's secret, which a restore from a target writes for the operator, who removes it.</summary>
+    public string RestoredSecret => Of("cluster-secret.env");
 
     /// <summary>Tells a backup that S3 has never been used. <c>S3Host</c> writes it at a stop, and removes it at a start.</summary>
     public string S3Unused => Of("s3-unused");

@@ -71,7 +71,7 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
         IReadOnlyList<LedgerTrace> traces = await new LedgerTraces(options).ReadAsync(cancellationToken);
         await using ILedgerJournal? journal = new StorageFactory(options).FindJournal();
         Genesis? genesis = journal is null ? null : await LedgerFounding.FindAsync(journal, cancellationToken);
-        DateTimeOffset? restored = LedgerStore.Of(options) is { } store ? await store.FindRestoreAsync(cancellationToken) : null;
+        RestoreNote? restore = LedgerStore.Of(options) is { } store ? await store.FindRestoreAsync(cancellationToken) : null;
         ulong? committeeHead = await FindCommitteeHeadAsync(journal, genesis);
         StartEvidence evidence = ReadMarkers() with { CommitteeOrders = committeeHead is not null };
         if (journal is null || genesis is null)
@@ -90,9 +90,10 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
         evidence = evidence with
         {
             Network = NetworkId.Of(genesis),
-            Restored = restored,
+            Restored = restore?.Time,
+            AwaitsBlobs = restore?.Refill is { IsFinished: false },
             Copies = compared,
-            Traces = await CompareAsync(traces, journal, committeeHead, restored),
+            Traces = await CompareAsync(traces, journal, committeeHead, restore?.Time),
         };
         return evidence.Ahead.Any()
             ? evidence with { End = (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header }

@@ -44,7 +44,7 @@ internal static class FollowerRewind
         await store.BeginRestoreAsync(aside, cancellationToken);
         await using (ILedgerJournal journal = store.OpenJournal())
             await LoadAsync(spool, journal, cancellationToken);
-        await store.FinishRestoreAsync(date, cancellationToken);
+        await store.SaveNoteAsync(new RestoreNote(date), cancellationToken);
         return true;
     }
 

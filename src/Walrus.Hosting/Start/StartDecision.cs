@@ -28,7 +28,8 @@ internal static class StartDecision
         bool isFlagged = evidence.LedgerWasRestored && !IsNew(evidence);
 
         // A host that joins later also finds the note of a restore, but has no data that the restore affects.
-        bool beginsGrace = isAhead || isFlagged || (evidence.IsRestoreNew && evidence.Traces.Any(static trace => trace.PredatesRestore));
+        bool isAffected = evidence.AwaitsBlobs || evidence.Traces.Any(static trace => trace.PredatesRestore);
+        bool beginsGrace = isAhead || isFlagged || (evidence.IsRestoreNew && isAffected);
         DateTimeOffset? lastRestore = FindLastRestore(evidence, isFlagged);
         string[] discards =
         [

@@ -44,6 +44,9 @@ internal sealed record StartEvidence(string Place, string RecoveryCommand, DateT
     /// <summary>The time at which a command last restored the ledger.</summary>
     public DateTimeOffset? Restored { get; init; }
 
+    /// <summary>Whether that restore is still bringing the blobs back from a backup's target.</summary>
+    public bool AwaitsBlobs { get; init; }
+
     /// <inheritdoc cref="DataFolder.LastRestore"/>
     public DateTimeOffset? LastRestore { get; init; }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Npgsql;
 using Walrus.Core.Files;
 using Walrus.Hosting.Options;
@@ -70,19 +69,23 @@ internal abstract class LedgerStore(ServerOptions options)
         }
     }
 
-    /// <summary>Returns the time at which this ledger was restored, or null if it never was.</summary>
+    /// <summary>Returns the note of the last restore, or null if this ledger was never restored.</summary>
     /// <exception cref="OptionException">A restore has not finished.</exception>
-    public async Task<DateTimeOffset?> FindRestoreAsync(CancellationToken cancellationToken)
+    public async Task<RestoreNote?> FindRestoreAsync(CancellationToken cancellationToken)
     {
         if (await ReadNoteAsync(cancellationToken) is not { } note)
             return null;
-        return DateTimeOffset.TryParse(note, CultureInfo.InvariantCulture, out DateTimeOffset time) ? time : throw new OptionException(
+        return RestoreNote.TryParse(note) ?? throw new OptionException(
             $"The restore of the ledger in {Place} has not finished. If it was interrupted, run 'walrus restore --replace' again.");
     }
 
+    /// <summary>Returns the note of the last restore, or null if there has been none or it has not finished.</summary>
+    public async Task<RestoreNote?> FindNoteAsync(CancellationToken cancellationToken) =>
+        await ReadNoteAsync(cancellationToken) is { } note ? RestoreNote.TryParse(note) : null;
+
     /// <summary>Returns the time of the last restore, or null if there has been none or it has not finished.</summary>
     public async Task<DateTimeOffset?> FindFinishedRestoreAsync(CancellationToken cancellationToken) =>
-        DateTimeOffset.TryParse(await ReadNoteAsync(cancellationToken), CultureInfo.InvariantCulture, out var time) ? time : null;
+        (await FindNoteAsync(cancellationToken))?.Time;
 
     public async Task<bool> IsRestoreUnfinishedAsync(CancellationToken cancellationToken) =>
         await ReadNoteAsync(cancellationToken) == Unfinished;
@@ -91,8 +94,8 @@ internal abstract class LedgerStore(ServerOptions options)
     /// <returns>The new location of the old journal.</returns>
     public abstract Task<string?> BeginRestoreAsync(string? aside, CancellationToken cancellationToken);
 
-    public Task FinishRestoreAsync(DateTimeOffset time, CancellationToken cancellationToken) =>
-        WriteNoteAsync(time.ToString("O", CultureInfo.InvariantCulture), cancellationToken);
+    /// <summary>Ends what <see cref="BeginRestoreAsync"/> has begun, or updates the note of that restore.</summary>
+    public Task SaveNoteAsync(RestoreNote note, CancellationToken cancellationToken) => WriteNoteAsync(note.Format(), cancellationToken);
 
     protected abstract Task<string?> ReadNoteAsync(CancellationToken cancellationToken);
 

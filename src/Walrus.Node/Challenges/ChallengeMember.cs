@@ -13,6 +13,7 @@ using Walrus.Node.Healing;
 using Walrus.Node.Healing.Compact;
 using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.Replica;
@@ -26,7 +27,7 @@ namespace Walrus.Node.Challenges;
 internal sealed partial class ChallengeMember(
     LocalNode node, LedgerReplica replica, AccountSubmitters submitters,
     EpochAnswers answers, AnswerComparison comparison, NetworkClock clock,
-    ILogger<ChallengeMember> logger)
+    RestoreHold restore, ILogger<ChallengeMember> logger)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan SettlePause = TimeSpan.FromMilliseconds(5);
@@ -119,8 +120,8 @@ internal sealed partial class ChallengeMember(
     /// <summary>Takes one step, and returns the delay before the next check, or null to wait until the ledger advances.</summary>
     private async Task<(TimeSpan Wait, TimeProvider Clock)?> StepAsync()
     {
-        // A process that is catching up replays only challenges that have already ended.
-        if (replica.IsBehind)
+        // A process that is catching up replays only challenges that have already ended. During a restore, no round opens.
+        if (replica.IsBehind || restore.IsOn)
             return (FailurePause, clock);
         if (replica.Read(FindDuty) is not ({ } duty, ulong now))
             return null;
@@ -243,7 +244,7 @@ internal sealed partial class ChallengeMember(
 /// <summary>Provides the challenge member for each storage node of this process.</summary>
 internal sealed class ChallengeMembers(
     LedgerReplica replica, CommitteeDirectory committees, AccountSubmitters submitters, StorageNodeClients clients, NodeHealers healers,
-    IGrainFactory grains, BoundedWork work, NetworkClock clock, ILogger<ChallengeMember> logger)
+    IGrainFactory grains, BoundedWork work, NetworkClock clock, RestoreHold restore, ILogger<ChallengeMember> logger)
 {
     private readonly ConcurrentDictionary<string, ChallengeMember> _members = new(StringComparer.Ordinal);
 
@@ -256,13 +257,13 @@ internal sealed class ChallengeMembers(
     private ChallengeMember Create(LocalNode node)
     {
         NodeHealer healer = healers.For(node);
-        EpochAnswers answers = new(node, replica, committees, healer, grains, work);
+        EpochAnswers answers = new(node, replica, committees, healer, grains, work, restore);
         PairInquiry inquiry = new(node, replica, clients, healer);
         AnswerComparison comparison = new(node, replica, committees, clients, answers, inquiry, clock)
         {
             Recovery = new RecoveryChecks(IsRecoverableAsync, logger),
         };
-        return new ChallengeMember(node, replica, submitters, answers, comparison, clock, logger);
+        return new ChallengeMember(node, replica, submitters, answers, comparison, clock, restore, logger);
     }
 
     private async Task<bool> IsRecoverableAsync(BlobId blob) => Recovery is not null

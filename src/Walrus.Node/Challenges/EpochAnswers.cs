@@ -12,6 +12,7 @@ using Walrus.Node.Shards;
 using Walrus.Runtime.Challenges;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Node.Challenges;
@@ -21,7 +22,8 @@ namespace Walrus.Node.Challenges;
 /// restart the shards compute them again from the ledger and their slivers.
 /// </summary>
 internal sealed class EpochAnswers(
-    LocalNode node, LedgerReplica replica, CommitteeDirectory committees, NodeHealer healer, IGrainFactory grains, BoundedWork work)
+    LocalNode node, LedgerReplica replica, CommitteeDirectory committees, NodeHealer healer, IGrainFactory grains, BoundedWork work,
+    RestoreHold restore)
 {
     private const int MaxReportedBlobs = 1000;
 
@@ -167,8 +169,8 @@ internal sealed class EpochAnswers(
     private ChallengeQuestion Ask(Bytes32 seed, SampledBlobs blobs) =>
         _answerer.Ask(seed, blobs, blob => replica.Read(machine => machine.LengthOf(blob)));
 
-    /// <summary>Returns whether the blob is marked as invalid. Such a blob cannot be recovered, so no node has to hold it.</summary>
-    private bool IsExcused(BlobId blob) => replica.Read(machine => machine.FindBlob(blob)?.Invalid is not null);
+    /// <summary>Returns whether the blob is invalid, or was lost in a restore. It cannot be recovered, so no node has to hold it.</summary>
+    private bool IsExcused(BlobId blob) => restore.Excuses(blob) || replica.Read(machine => machine.FindBlob(blob)?.Invalid is not null);
 }
 
 /// <summary>The question of one round and the node's answers to it. Each shard's grain takes its own answers from here.</summary>

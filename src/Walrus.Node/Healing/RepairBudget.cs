@@ -5,7 +5,7 @@ namespace Walrus.Node.Healing;
 
 /// <summary>
 /// Admits the repairs of all nodes in a process in FIFO order. Repairs share a fixed amount of memory, are throttled during user traffic or
-/// on a slow network, and pause during a storage challenge.
+/// on a slow network, and pause during a storage challenge or a restore.
 /// </summary>
 internal sealed class RepairBudget(Func<bool> isPaused, TimeProvider time) : IDisposable
 {

@@ -5,6 +5,7 @@ using Walrus.Ledger.Errors;
 using Walrus.Ledger.Nodes;
 using Walrus.Node.Shards;
 using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.Replica;
@@ -13,10 +14,14 @@ using Walrus.Storage.Disks;
 namespace Walrus.Node.Healing;
 
 /// <summary>Reports the repairs of this process's nodes, and the shards that they still keep for new owners.</summary>
-internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, NetworkClock clock) : IOutlookSource
+internal sealed class RepairOutlook(LocalNodes nodes, NodeHealers healers, LedgerReplica replica, NetworkClock clock, RestoreHold restore)
+    : IOutlookSource
 {
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)
     {
+        // The repairs wait for a restore, which reports its own progress.
+        if (restore.IsOn)
+            return new([]);
         OutlookEntry?[] entries = [DescribeLostBlobs(), .. nodes.All.Select(DescribeRepair), .. nodes.All.Select(DescribeHandover)];
         return new([.. entries.OfType<OutlookEntry>()]);
     }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Orleans.Placement;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Placement;
 using Walrus.Runtime.Replication.Replica;
@@ -31,7 +32,7 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 [WalrusGrain("bucket")]
 internal sealed class BucketGrain(
     BucketTasks bucketTasks, SharedTasks sharedTasks, CatalogFence fence, S3Health health, S3Metrics metrics, LedgerReplica replica,
-    NetworkClock clock, Traffic traffic, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    NetworkClock clock, Traffic traffic, RestoreHold restore, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
 {
     // A failover of the database takes less time than this.
     private static readonly TimeSpan OutageGrace = TimeSpan.FromMinutes(1);
@@ -49,7 +50,7 @@ internal sealed class BucketGrain(
         IEnumerable<MaintenanceTask> tasks =
             Bucket == BlobTable.NoBucket ? sharedTasks.List(_pacer, stopping) : bucketTasks.List(Bucket, _pacer, stopping);
         int done = 0;
-        foreach (MaintenanceTask task in tasks)
+        foreach (MaintenanceTask task in tasks.Where(task => task.RunsDuringRestore || !restore.IsOn))
             done += await RunAsync(task);
         return done > 0;
     }

@@ -13,6 +13,9 @@ internal sealed record MaintenanceTask(string Name, Func<Task<int>> RunAsync)
     /// its registration.
     /// </summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>Whether new writes need the task. The others read old blobs or let something expire, so they wait for a restore.</summary>
+    public bool RunsDuringRestore { get; init; }
 }
 
 /// <summary>The tasks of one bucket, in the order in which they run.</summary>
@@ -22,14 +25,14 @@ internal sealed class BucketTasks(
 {
     public IEnumerable<MaintenanceTask> List(long bucket, MovePacer pacer, CancellationToken stopping) =>
     [
-        new("lock", () => locks.SecureDueAsync(bucket, stopping)),
+        new("lock", () => locks.SecureDueAsync(bucket, stopping)) { RunsDuringRestore = true },
         new("walk", () => objects.WalkAsync(bucket, stopping)),
-        new("pack", () => packer.PackAsync(bucket, stopping)),
+        new("pack", () => packer.PackAsync(bucket, stopping)) { RunsDuringRestore = true },
         new("purge", () => rewriter.PurgeAsync(bucket, stopping)),
         new("rewrite", () => rewriter.RewriteAsync(bucket, stopping)),
         new("convert", () => pacer.RunAsync(() => converter.ConvertAsync(bucket, stopping))),
         new("merge", () => pacer.RunAsync(() => merger.MergeAsync(bucket, stopping))),
-        new("delete", () => deleter.DeleteAsync(bucket, stopping)) { RetryPause = TimeSpan.Zero },
+        new("delete", () => deleter.DeleteAsync(bucket, stopping)) { RetryPause = TimeSpan.Zero, RunsDuringRestore = true },
     ];
 }
 
@@ -46,9 +49,9 @@ internal sealed class SharedTasks(
         yield return new("relieve", () => relief.RelieveAsync(stopping));
         yield return new("share", () => pacer.RunAsync(() => sharing.StepAsync(stopping))) { RetryPause = TimeSpan.Zero };
         yield return new("rewrite", () => pacer.RunAsync(() => rewriter.RewriteIfShortAsync(stopping)));
-        yield return new("pack", async () => packed = await packer.PackBeforeSnapshotAsync(stopping));
+        yield return new("pack", async () => packed = await packer.PackBeforeSnapshotAsync(stopping)) { RunsDuringRestore = true };
         if (packed == 0 || !budget.HasManyWaitingFiles)
-            yield return new("snapshot", async () => await TakeSnapshotIfDueAsync(stopping) ? 1 : 0);
+            yield return new("snapshot", async () => await TakeSnapshotIfDueAsync(stopping) ? 1 : 0) { RunsDuringRestore = true };
         yield return new("check", () => erased.CheckIfDueAsync(stopping));
         yield return new("sweep", () => reconciler.SweepAsync(stopping)) { RetryPause = TimeSpan.Zero };
     }

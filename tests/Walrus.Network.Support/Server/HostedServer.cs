@@ -59,7 +59,7 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
     /// <summary>Starts a server as <c>walrus serve</c> does.</summary>
     public static Task<HostedServer> ServeAsync(
         ServeRequest request, IDiskHardware hardware, Dictionary<string, string>? settings = null,
-        Action<IServiceCollection>? replace = null, bool isDevelopment = false)
+        Action<IServiceCollection>? replace = null, bool isDevelopment = false, TimeProvider? time = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         foreach ((string key, string value) in settings ?? [])
@@ -67,8 +67,22 @@ internal sealed class HostedServer(ServerOptions options, ServerProcess process,
         ServerOptions options = new ServePlan(request, builder.Configuration, TimeProvider.System).Make();
         options.Served!.PrepareFolder();
         options = options with { Hardware = hardware, Dev = isDevelopment, ConvertsToDev = isDevelopment };
-        return StartAsync(builder, options, replace, time: null);
+        return StartAsync(builder, options, replace, time);
     }
+
+    /// <summary>Starts a server as the program does for a command, such as <c>restore --from</c>.</summary>
+    public static async Task<HostedServer> StartAsync(
+        ServerStart start, Dictionary<string, string> settings, Action<IServiceCollection> add, TimeProvider? time, IDiskHardware? hardware)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddInMemoryCollection(settings!);
+        ServerOptions options = start.ReadOptions(builder.Configuration);
+        HostedServer server = await StartAsync(builder, options with { Hardware = hardware ?? options.Hardware }, add, time);
+        await server.AnnounceAsync(start);
+        return server;
+    }
+
+    private Task AnnounceAsync(ServerStart start) => start.AnnounceAsync(process, host.Services);
 
     private static async Task<HostedServer> StartAsync(
         HostApplicationBuilder builder, ServerOptions options, Action<IServiceCollection>? replace, TimeProvider? time,

@@ -53,6 +53,9 @@ internal sealed class Publishers
         _serialUploader = CreateUploader(memory, options with { BackgroundTimeout = TimeSpan.Zero });
     }
 
+    /// <summary>Uploads blobs that are already paid for, and leaves no upload running in the background.</summary>
+    public BlobUploader SerialUploader => _serialUploader;
+
     public Publisher For(Ed25519Account payer, bool burnsAfterStore = false) => Create(payer, _uploader, burnsAfterStore);
 
     /// <summary>

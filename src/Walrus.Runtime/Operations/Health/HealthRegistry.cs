@@ -55,6 +55,9 @@ internal sealed partial class HealthRegistry : IJob
     /// <summary>Selects the problems that cannot currently be evaluated. They are treated as absent.</summary>
     public Func<Problem, bool> IsUnknown { get; set; } = static _ => false;
 
+    /// <summary>Selects the problems that a running restore explains. They are treated as absent too.</summary>
+    public Func<Problem, bool> IsExpected { get; set; } = static _ => false;
+
     /// <summary>Returns the reason for a problem as of the last check, or null if the problem is not active.</summary>
     public string? FindReason(ProblemKind kind)
     {
@@ -66,7 +69,7 @@ internal sealed partial class HealthRegistry : IJob
     /// <param name="nodes">The nodes that cause a problem of the whole process. Each gets an incident of its own.</param>
     public void Report(Problem problem, string? reason, string[]? nodes = null)
     {
-        if (reason is not null && IsUnknown(problem))
+        if (reason is not null && (IsUnknown(problem) || IsExpected(problem)))
             reason = null;
         lock (_lock)
         {

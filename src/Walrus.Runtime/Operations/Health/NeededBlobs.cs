@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -22,8 +23,11 @@ internal sealed class NeededBlobs
         set => Volatile.Write(ref field, value);
     } = [];
 
+    /// <summary>The blobs that a restored ledger lists, although they were deleted or blocked before the backup could copy them.</summary>
+    public FrozenSet<BlobId> DeletedDuringBackup { get; set; } = [];
+
     public async Task<bool> IncludeAsync(BlobId blob, CancellationToken cancellationToken) =>
-        AskS3 is not { } isUnneeded || !await isUnneeded(blob, cancellationToken);
+        !DeletedDuringBackup.Contains(blob) && (AskS3 is not { } isUnneeded || !await isUnneeded(blob, cancellationToken));
 
     /// <summary>Returns the encoding of the needed blobs that survive the fewest lost shards. This takes constant time.</summary>
     public EncodingType WeakestEncoding(LedgerMachine machine) =>

@@ -45,7 +45,7 @@ internal sealed class BackupNetwork : IAsyncDisposable
         }
     }
 
-    private IEnumerable<string> Arguments =>
+    public IEnumerable<string> Arguments =>
         ServerProcessHandle.Arguments(Ports, Data, ["--roles", "node,gateway,s3", "--dev", "true", "--s3-port", $"{_s3Port}", .. Options]);
 
     private (Uri Endpoint, string AccessKey, string SecretKey) RootKey

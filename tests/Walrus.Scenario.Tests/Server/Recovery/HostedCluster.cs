@@ -14,11 +14,12 @@ internal sealed class HostedCluster(string database, int gateways) : IAsyncDispo
     public const int Nodes = 2;
 
     private readonly TemporaryFolder _root = new();
-    private readonly string _secret = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
     private readonly int _firstPort = FreePorts.Take(3 * (Nodes + gateways));
     private readonly HostedServer?[] _hosts = new HostedServer?[Nodes + gateways];
 
     public string Database { get; set; } = database;
+
+    public string Secret { get; set; } = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
 
     public string GatewayRoles { get; set; } = "gateway,s3";
 
@@ -48,7 +49,7 @@ internal sealed class HostedCluster(string database, int gateways) : IAsyncDispo
     {
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(5));
         Task? starts = startsHosts ? Task.WhenAll(All.Select(host => StartOrWaitAsync(host, limit.Token))) : null;
-        await using ClusterRecovery recovery = new(Database, ClusterSecret.TryParse(_secret), TimeProvider.System, static _ => { });
+        await using ClusterRecovery recovery = new(Database, ClusterSecret.TryParse(Secret), TimeProvider.System, static _ => { });
         RecoveryPlan plan = await recovery.PlanAsync(limit.Token) with { KeepsNames = keepsNames };
         plan.RequireCertain();
         Assert.True(plan.IsNeeded);
@@ -81,7 +82,7 @@ internal sealed class HostedCluster(string database, int gateways) : IAsyncDispo
 
     public Dictionary<string, string> SettingsOf(int host) => new()
     {
-        ["Walrus:ClusterSecret"] = _secret,
+        ["Walrus:ClusterSecret"] = Secret,
 
         // Each host gets a pool of its own, as in a process of its own.
         ["ConnectionStrings:walrusdb"] = $"{Database};Application Name=host-{host}",

@@ -27,11 +27,17 @@ internal sealed class S3Users(string data) : IDisposable
 
     public int Count => _objects.Count;
 
-    public S3Client Management => new(_connections, Url, Root["AWS_ACCESS_KEY_ID"], Root["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+    /// <summary>The clock that dates the signatures.</summary>
+    public TimeProvider Clock { get; set; } = TimeProvider.System;
+
+    public S3Client Management => new(_connections, Url, Root["AWS_ACCESS_KEY_ID"], Root["AWS_SECRET_ACCESS_KEY"], Clock);
 
     private Dictionary<string, string> Root => field ??= new S3Probe(data).Variables;
 
     private Uri Url => new(Root["AWS_ENDPOINT_URL"]);
+
+    /// <summary>Continues at another address, with the same keys.</summary>
+    public void MoveTo(Uri url) => Root["AWS_ENDPOINT_URL"] = $"{url}";
 
     public Task CreateBucketAsync(bool isPublic = false) => Management.CreateBucketAsync(Bucket, isPublic, CancellationToken.None, "full");
 
@@ -167,7 +173,7 @@ internal sealed class S3Users(string data) : IDisposable
         string[] parts = path.Split('?', '=');
         Dictionary<string, string> query = parts is [_, var name, var value] ? new() { [name] = value } : [];
         S3Signer signer =
-            new(Url, key?.AccessKey ?? Root["AWS_ACCESS_KEY_ID"], key?.SecretKey ?? Root["AWS_SECRET_ACCESS_KEY"], TimeProvider.System);
+            new(Url, key?.AccessKey ?? Root["AWS_ACCESS_KEY_ID"], key?.SecretKey ?? Root["AWS_SECRET_ACCESS_KEY"], Clock);
         using HttpClient http = new(_connections, disposeHandler: false);
         using HttpRequestMessage request = signer.CreateRequest(method, parts[0], query, headers, body);
         using HttpResponseMessage response = await http.SendAsync(request);

@@ -48,6 +48,9 @@ internal sealed class ServedSite : IAsyncDisposable
     /// <summary>Whether the next start has the development controls. A network that exists keeps its production rules.</summary>
     public bool IsDevelopment { get; set; }
 
+    /// <summary>The clock of the next start, or null for the right one.</summary>
+    public TimeProvider? Clock { get; set; }
+
     public ServedFolder Folder => new(PathOf("data"));
 
     public HostedServer Server => _server!;
@@ -67,7 +70,7 @@ internal sealed class ServedSite : IAsyncDisposable
         await StopAsync();
         string[] folders = [.. Disks.All.Select(static disk => disk.Folder).Distinct()];
         ServeRequest request = new(folders, Options) { SelfSigned = selfSigned, Forget = forget };
-        _server = await HostedServer.ServeAsync(request, Disks, variables, Replace, IsDevelopment);
+        _server = await HostedServer.ServeAsync(request, Disks, variables, Replace, IsDevelopment, Clock);
     }
 
     public async Task StopAsync()

@@ -1,0 +1,28 @@
+using System.Collections.Frozen;
+using Walrus.Core.Identifiers;
+
+namespace Walrus.Runtime.Operations.Health;
+
+/// <summary>
+/// Says whether a restore is still bringing blobs back from a backup. The ledger lists those blobs, but no node has them yet. So meanwhile
+/// the epoch stands still, the nodes take part in no challenge and repair nothing, and S3 expires and moves nothing.
+/// </summary>
+internal sealed class RestoreHold
+{
+    private volatile FrozenSet<BlobId> _lost = [];
+    private volatile bool _isOn;
+
+    public bool IsOn => _isOn;
+
+    public void Begin() => _isOn = true;
+
+    /// <param name="lost">The blobs that the restore could not bring back.</param>
+    public void End(IEnumerable<BlobId> lost)
+    {
+        _lost = lost.ToFrozenSet();
+        _isOn = false;
+    }
+
+    /// <summary>Returns whether the restore has ended without this blob. No node is to blame for lacking it.</summary>
+    public bool Excuses(BlobId blob) => _lost.Contains(blob);
+}
