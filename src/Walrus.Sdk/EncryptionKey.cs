@@ -1,16 +1,16 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Walrus.Client.Encryption;
 using Walrus.Core.Encoding;
 using Walrus.Sdk;
+using static Walrus.Client.Encryption.EncryptedFormat;
 
 namespace Walrus;
 
 /// <summary>A secret that encrypts content with AES-256-GCM before it leaves the client. Readers can still seek.</summary>
 public sealed class EncryptionKey
 {
-    private const int KeyBytes = EncryptionKeyFile.KeyBytes, MagicBytes = 4, HeaderBytes = MagicBytes + SHA256.HashSizeInBytes,
-        ChunkBytes = 64 << 10, TagBytes = 16;
+    private const int KeyBytes = EncryptionKeyFile.KeyBytes;
 
     private readonly byte[] _key;
 
@@ -24,16 +24,11 @@ public sealed class EncryptionKey
             : EncryptionKeyFile.Parse(key)
                 ?? throw new ArgumentException($"A key has {KeyBytes} bytes, not {key.Length}. They may be in hex or Base64.", nameof(key));
 
-    /// <summary>The prefix with which all encrypted content starts.</summary>
-    internal static ReadOnlySpan<byte> Magic => "WCE1"u8;
-
     /// <summary>Generates a random key. Save its bytes, because the content cannot be decrypted without them.</summary>
     public static EncryptionKey Generate() => new(RandomNumberGenerator.GetBytes(KeyBytes));
 
     /// <summary>Returns a copy of the key's bytes.</summary>
     public byte[] Export() => [.. _key];
-
-    internal static long EncryptedLength(long length) => HeaderBytes + length + CountChunks(length) * TagBytes;
 
     /// <summary>
     /// Encrypts content. The salt is derived from the idempotency key and the content, so a retried upload produces the same blob, and
@@ -41,13 +36,14 @@ public sealed class EncryptionKey
     /// </summary>
     internal void Encrypt(IBlobSource content, string idempotencyKey, Stream destination, CancellationToken cancellationToken)
     {
-        using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, Derive(Encoding.UTF8.GetBytes(idempotencyKey), "salt"));
+        byte[] saltKey = Derive(_key, Encoding.UTF8.GetBytes(idempotencyKey), "salt");
+        using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, saltKey);
         foreach (Memory<byte> chunk in Chunks(content, cancellationToken))
             hash.AppendData(chunk.Span);
         byte[] salt = hash.GetHashAndReset();
         destination.Write([.. Magic, .. salt]);
 
-        using AesGcm cipher = CreateCipher(salt);
+        using AesGcm cipher = CreateCipher(_key, salt);
         byte[] encrypted = new byte[ChunkBytes + TagBytes];
         foreach ((int index, Memory<byte> chunk) in Chunks(content, cancellationToken).Index())
         {
@@ -68,13 +64,11 @@ public sealed class EncryptionKey
         DecryptingStream? plain = null;
         try
         {
-            long body = encrypted.Length - HeaderBytes;
-            long length = body - (body + ChunkBytes + TagBytes - 1) / (ChunkBytes + TagBytes) * TagBytes;
             byte[] header = new byte[HeaderBytes];
             await encrypted.ReadAtLeastAsync(header, HeaderBytes, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
-            if (length < 0 || EncryptedLength(length) != encrypted.Length || !header.AsSpan().StartsWith(Magic))
+            if (FindPlainLength(encrypted.Length) is not { } length || !header.AsSpan().StartsWith(Magic))
                 throw new WalrusException(WalrusError.DecryptionFailed, "The content is not encrypted, or is truncated.");
-            plain = new DecryptingStream(encrypted, CreateCipher(header[MagicBytes..]), length);
+            plain = new DecryptingStream(encrypted, CreateCipher(_key, header[MagicBytes..]), length);
             // Loading the first chunk detects a wrong key early. It also authenticates empty content, which is never read.
             await plain.LoadAsync(0, cancellationToken).ConfigureAwait(false);
             return plain;
@@ -85,10 +79,6 @@ public sealed class EncryptionKey
             throw;
         }
     }
-
-    private static long CountChunks(long length) => Math.Max(1, (length + ChunkBytes - 1) / ChunkBytes);
-
-    private static int ChunkLength(long index, long length) => (int)Math.Min(ChunkBytes, length - index * ChunkBytes);
 
     private static IEnumerable<Memory<byte>> Chunks(IBlobSource content, CancellationToken cancellationToken)
     {
@@ -101,19 +91,6 @@ public sealed class EncryptionKey
             yield return chunk;
         }
     }
-
-    private static byte[] Nonce(long index, long length)
-    {
-        byte[] nonce = new byte[12];
-        BinaryPrimitives.WriteInt64BigEndian(nonce.AsSpan(3), index);
-        nonce[^1] = Convert.ToByte(index == CountChunks(length) - 1);
-        return nonce;
-    }
-
-    private AesGcm CreateCipher(byte[] salt) => new(Derive(salt, "content"), TagBytes);
-
-    private byte[] Derive(byte[] salt, string purpose) =>
-        HKDF.DeriveKey(HashAlgorithmName.SHA256, _key, KeyBytes, salt, Encoding.UTF8.GetBytes($"walrus-cloud/encryption/1/{purpose}"));
 
     private sealed class DecryptingStream(Stream encrypted, AesGcm cipher, long length) : SeekableReadStream(length)
     {

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Walrus.Sdk;
+using Walrus.Client.Encryption;
 
 namespace Walrus.Cli.Blobs;
 

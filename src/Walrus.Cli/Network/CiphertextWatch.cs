@@ -1,3 +1,5 @@
+using Walrus.Client.Encryption;
+
 namespace Walrus.Cli.Network;
 
 /// <summary>
@@ -9,7 +11,7 @@ internal sealed class CiphertextWatch(Stream destination) : Stream
 
     public Stream Destination => destination;
 
-    public bool HasSeenCiphertext => EncryptionKey.Magic.SequenceEqual([.. _start]);
+    public bool HasSeenCiphertext => EncryptedFormat.Magic.SequenceEqual([.. _start]);
 
     public override bool CanRead => false;
 
@@ -42,5 +44,5 @@ internal sealed class CiphertextWatch(Stream destination) : Stream
     public override void SetLength(long value) => throw new NotSupportedException();
 
     private void Record(ReadOnlySpan<byte> bytes) =>
-        _start.AddRange(bytes[..Math.Min(bytes.Length, EncryptionKey.Magic.Length - _start.Count)]);
+        _start.AddRange(bytes[..Math.Min(bytes.Length, EncryptedFormat.Magic.Length - _start.Count)]);
 }

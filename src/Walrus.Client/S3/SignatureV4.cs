@@ -12,13 +12,14 @@ internal sealed class SignatureV4
     public const string Algorithm = "AWS4-HMAC-SHA256";
     public const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     public const string UnsignedPayload = "UNSIGNED-PAYLOAD";
+    public const string DefaultRegion = "us-east-1";
 
     private readonly byte[] _key;
 
     // The last key is cached, because it takes four HMACs to derive and is valid for a day.
     private static SigningKey? s_last;
 
-    public SignatureV4(string secret, DateTimeOffset time, string region = "us-east-1")
+    public SignatureV4(string secret, DateTimeOffset time, string region = DefaultRegion)
     {
         Time = time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
         string[] scope = [Time[..8], region, "s3", "aws4_request"];
@@ -72,6 +73,8 @@ internal sealed class SignatureV4
 /// <summary>Creates signed requests and presigned links for one S3 endpoint. Paths start with a slash and are not encoded.</summary>
 internal sealed class S3Signer(Uri endpoint, string accessKey, string secretKey, TimeProvider time)
 {
+    public string Region { get; init; } = SignatureV4.DefaultRegion;
+
     private string Host => endpoint.HostNameType == UriHostNameType.Dns
         ? endpoint.Authority.Replace(endpoint.Host, endpoint.IdnHost, StringComparison.Ordinal)
         : endpoint.Authority;
@@ -80,7 +83,7 @@ internal sealed class S3Signer(Uri endpoint, string accessKey, string secretKey,
         HttpMethod method, string path, Dictionary<string, string>? query = null,
         Dictionary<string, string>? headers = null, byte[]? body = null)
     {
-        SignatureV4 signer = new(secretKey, time.GetUtcNow());
+        SignatureV4 signer = new(secretKey, time.GetUtcNow(), Region);
         SortedDictionary<string, string> signed = new(StringComparer.Ordinal)
         {
             ["host"] = Host,
@@ -108,7 +111,7 @@ internal sealed class S3Signer(Uri endpoint, string accessKey, string secretKey,
 
     public Uri Presign(HttpMethod method, string path, TimeSpan lifetime, Dictionary<string, string>? query = null)
     {
-        SignatureV4 signer = new(secretKey, time.GetUtcNow());
+        SignatureV4 signer = new(secretKey, time.GetUtcNow(), Region);
         Dictionary<string, string> signed = new(query ?? [])
         {
             ["X-Amz-Algorithm"] = SignatureV4.Algorithm,

@@ -102,7 +102,7 @@ internal static partial class DurableFile
     /// Gives a finished file its final name, and throws if that name already exists. On Unix, this uses a hard link, which is atomic. A
     /// move checks for the name and renames in two steps, so one process could overwrite a file that another process has just created.
     /// </summary>
-    private static void Publish(string unfinished, string path)
+    internal static void Publish(string unfinished, string path)
     {
         if (!OperatingSystem.IsWindows() && Link(unfinished, path) == 0)
         {

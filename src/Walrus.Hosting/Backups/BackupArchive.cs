@@ -65,7 +65,7 @@ internal sealed class BackupArchive : IDisposable
     /// <summary>Release 1.1 cannot load holds, so an archive with holds uses a format number that 1.1 rejects.</summary>
     public const int Format = 1, FormatWithHolds = 2;
 
-    public const string KeyPrefix = "keys/", Genesis = "genesis.bin", Cluster = "cluster", Ledger = "ledger";
+    public const string KeyPrefix = "keys/", Genesis = "genesis.bin", Cluster = "cluster", Secret = "cluster-secret", Ledger = "ledger";
     public const string Names = "s3/names", PendingFiles = "s3/pending-files", PackedFiles = "s3/packed-files", HeldFiles = "s3/held-files";
 
     private const string ManifestName = "backup.json", Checksums = "SHA256SUMS";
@@ -86,29 +86,31 @@ internal sealed class BackupArchive : IDisposable
 
     /// <summary>Opens a backup and verifies every byte of its contents.</summary>
     /// <exception cref="BackupException">The file is missing, damaged, or of a newer format.</exception>
-    public static async Task<BackupArchive> OpenAsync(string path, CancellationToken cancellationToken)
-    {
-        if (!File.Exists(path))
-            throw new BackupException($"There is no file '{path}'.");
+    public static async Task<BackupArchive> OpenAsync(string path, CancellationToken cancellationToken) => File.Exists(path)
+        ? await OpenAsync(File.OpenRead(path), path, cancellationToken)
+        : throw new BackupException($"There is no file '{path}'.");
 
-        ZipArchive? zip = null;
+    /// <summary>Opens and verifies the backup in a stream, which is disposed with the result, or at once on failure.</summary>
+    public static async Task<BackupArchive> OpenAsync(Stream content, string name, CancellationToken cancellationToken)
+    {
+        Stream? unused = content;
         try
         {
-            zip = await ZipFile.OpenReadAsync(path, cancellationToken);
+            ZipArchive zip = await ZipArchive.CreateAsync(content, ZipArchiveMode.Read, leaveOpen: false, null, cancellationToken);
             await VerifyAsync(zip, cancellationToken);
             BackupArchive archive = new(zip, await ReadManifestAsync(zip, cancellationToken));
             if (!archive.Keys.All(KeyFiles.IsFileName))
                 throw new InvalidDataException("The name of a key is not a file name.");
-            zip = null;
+            unused = null;
             return archive;
         }
         catch (Exception ex) when (ex is InvalidDataException or EndOfStreamException or JsonException or NotSupportedException)
         {
-            throw new BackupException($"'{path}' is damaged, incomplete or not a backup: {ex.Message}", ex);
+            throw new BackupException($"'{name}' is damaged, incomplete or not a backup: {ex.Message}", ex);
         }
         finally
         {
-            zip?.Dispose();
+            await (unused?.DisposeAsync() ?? ValueTask.CompletedTask);
         }
     }
 
@@ -128,6 +130,9 @@ internal sealed class BackupArchive : IDisposable
         for (long position = 0; position < Manifest.Ledger!.Records; position++)
             yield return reader.ReadBytes(reader.ReadInt32());
     }
+
+    /// <summary>Returns the text of the cluster's secret. Only a cluster's archive in a target has it.</summary>
+    public string? FindClusterSecret() => _zip.GetEntry(Secret) is null ? null : Encoding.UTF8.GetString(Read(Secret));
 
     public KeyFiles ReadKeys()
     {

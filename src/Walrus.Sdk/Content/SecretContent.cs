@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Walrus.Client.Encryption;
 using Walrus.Client.Text;
 using Walrus.Core.Encoding;
 

@@ -1,4 +1,5 @@
 using Walrus.Client.Buffers;
+using Walrus.Client.Encryption;
 using Walrus.Client.Text;
 using Walrus.Core.Encoding;
 using Walrus.Core.Parameters;
@@ -26,7 +27,7 @@ internal sealed class UploadBuffers(RedStuffParameters network, EncryptionKey? e
             Remember(content);
         IBlobSource source =
             content.CanSeek ? new StreamSource(content) : await CopyAsync(content, cancellationToken).ConfigureAwait(false);
-        long length = encryption is null ? source.Length : EncryptionKey.EncryptedLength(source.Length);
+        long length = encryption is null ? source.Length : EncryptedFormat.EncryptedLength(source.Length);
         RequireFit(length);
         _usedBytes += length;
         if (encryption is null)

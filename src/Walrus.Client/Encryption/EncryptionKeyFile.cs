@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Walrus.Client.Text;
 
-namespace Walrus.Sdk;
+namespace Walrus.Client.Encryption;
 
 /// <summary>Parses the content of a key file, which holds a 32-byte key as raw bytes, hex, Base64 or Base64url.</summary>
 internal static partial class EncryptionKeyFile

@@ -1,0 +1,235 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Walrus.Client.Buffers;
+using Walrus.Core.Encoding;
+using Walrus.Core.Identifiers;
+using Walrus.Core.Parameters;
+
+namespace Walrus.Hosting.Backups.Targets;
+
+/// <summary>Says whose backups a target has.</summary>
+internal sealed record TargetHeader(int Format, string Network, int Shards);
+
+/// <summary>
+/// A backup whose run has finished. Later ones have higher numbers. <c>Blobs</c> and <c>Bytes</c> count its list, of which the run could
+/// not copy <c>Absent</c> blobs. <c>Lost</c> counts those among them that were neither deleted nor blocked.
+/// </summary>
+internal sealed record StoredBackup(long Number, DateTimeOffset Taken, long Blobs, long Bytes, long Absent, long Lost)
+{
+    public bool IsComplete => Lost == 0;
+}
+
+/// <summary>
+/// A folder or a bucket that has the backups of one network, encrypted with one key. docs/spec/backups.md specifies its files. The methods
+/// may be called concurrently. They throw a <see cref="DamagedFileException"/> if one file is missing or damaged, which repeating will not
+/// cure, and a <see cref="BackupException"/> if the whole target cannot be used at the moment.
+/// </summary>
+internal sealed class BackupTarget : IDisposable
+{
+    public const int Format = 1;
+
+    private const int HashBytes = 16, BufferBytes = 64 << 10;
+
+    private readonly BackupKey _key;
+    private readonly byte[] _namingKey;
+
+    private BackupTarget(ITargetStore store, BackupKey key, TargetHeader header)
+    {
+        (Store, _key, Network) = (store, key, header.Network);
+        (_namingKey, Parameters) = (key.DeriveNamingKey(header.Network), new RedStuffParameters(header.Shards));
+    }
+
+    public ITargetStore Store { get; }
+
+    public string Network { get; }
+
+    public RedStuffParameters Parameters { get; }
+
+    /// <summary>The existing folder in which large files are decrypted; null for the system's temporary folder.</summary>
+    public string? ScratchFolder { get; set; }
+
+    /// <summary>Finds the store of a folder, or of <c>s3://BUCKET/PREFIX</c>. This does not contact it.</summary>
+    /// <param name="variables">Returns the value of an environment variable.</param>
+    public static ITargetStore Locate(string location, Func<string, string?> variables, TimeProvider time) => location switch
+    {
+        _ when location.StartsWith(BucketStore.Scheme, StringComparison.Ordinal) => BucketStore.Connect(location, variables, time),
+        _ when string.IsNullOrWhiteSpace(location) || location.Contains("://", StringComparison.Ordinal) =>
+            throw new BackupException($"A target is a folder or {BucketStore.Scheme}BUCKET/PREFIX. Put the service's URL in AWS_ENDPOINT_URL."),
+        _ => new FolderStore(location),
+    };
+
+    /// <summary>Opens an existing target, which then owns the store.</summary>
+    /// <exception cref="BackupException">There is no target, or the key is not its key.</exception>
+    public static async Task<BackupTarget> OpenAsync(ITargetStore store, BackupKey key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using Spool header = await ReadAsync(store, key, TargetNames.Header, scratchFolder: null, cancellationToken)
+                ?? throw new BackupException($"There are no backups in {store.Place}. Check the name, and that its disk is mounted.");
+            return Parse<TargetHeader>(header) is { Format: Format } known
+                ? new BackupTarget(store, key, known)
+                : throw new BackupException($"A newer release has written the backups in {store.Place}. Use that release.");
+        }
+        catch (DamagedFileException exception)
+        {
+            throw new BackupException(
+                $"This is not the key of the backups in {store.Place}, or their file {TargetNames.Header} is damaged.", exception);
+        }
+    }
+
+    public static async Task<bool> ExistsAsync(ITargetStore store, CancellationToken cancellationToken) =>
+        await store.ReadAsync(TargetNames.Header, static (_, _) => Task.FromResult(""), cancellationToken) is not null;
+
+    /// <summary>Begins a new target. It does nothing if there is one.</summary>
+    public static async Task CreateAsync(ITargetStore store, BackupKey key, string network, int shards, CancellationToken cancellationToken)
+    {
+        await store.PrepareAsync(cancellationToken);
+        IBlobSource header = key.Encrypt(TargetNames.Header, Serialize(new TargetHeader(Format, network, shards)));
+        await store.AddAsync(TargetNames.Header, header, cancellationToken);
+        store.Sync();
+    }
+
+    /// <summary>Lists the numbers of the finished backups, the oldest first.</summary>
+    public Task<List<long>> ListBackupsAsync(CancellationToken cancellationToken) => ListNumbersAsync(TargetNames.Backups, cancellationToken);
+
+    public async Task<StoredBackup> ReadBackupAsync(long number, CancellationToken cancellationToken)
+    {
+        using Spool summary = await RequireAsync(TargetNames.Of(TargetNames.Backups, number), cancellationToken);
+        return Parse<StoredBackup>(summary);
+    }
+
+    /// <summary>Downloads and verifies the archive of a backup.</summary>
+    public async Task<BackupArchive> OpenArchiveAsync(long number, CancellationToken cancellationToken)
+    {
+        string name = TargetNames.Of(TargetNames.Archives, number);
+        Spool archive = await RequireAsync(name, cancellationToken);
+
+        // The archive disposes only the stream. That removes a file, and leaves a buffer to the garbage collector.
+        return await BackupArchive.OpenAsync(archive.Stream, name, cancellationToken);
+    }
+
+    /// <summary>Reads the list of a backup, in the order of the blobs' ids. It includes the absent ones.</summary>
+    public IAsyncEnumerable<ListedBlob> ReadListAsync(long number, CancellationToken cancellationToken) =>
+        ReadEntriesAsync(TargetNames.Of(TargetNames.Lists, number), cancellationToken);
+
+    /// <summary>Reads which blobs of its list a backup lacks.</summary>
+    public IAsyncEnumerable<ListedBlob> ReadAbsentAsync(StoredBackup backup, CancellationToken cancellationToken) => backup.Absent == 0
+        ? AsyncEnumerable.Empty<ListedBlob>()
+        : ReadEntriesAsync(TargetNames.Of(TargetNames.Absent, backup.Number), cancellationToken);
+
+    /// <summary>Reads the first intact copy of a blob. The content is authenticated, but its id is not computed again.</summary>
+    public async Task<Spool> ReadBlobAsync(BlobId blob, CancellationToken cancellationToken)
+    {
+        BlobCopy first = new(HashOf(blob), 0);
+        try
+        {
+            return await RequireAsync(first.File, cancellationToken);
+        }
+        catch (DamagedFileException)
+        {
+            List<BlobCopy> copies = await ListCopiesAsync(first.File, cancellationToken).ToListAsync(cancellationToken);
+            foreach (BlobCopy copy in copies.Where(copy => copy != first).OrderByDescending(static copy => copy.Number))
+            {
+                if (await TryReadAsync(copy, cancellationToken) is { } content)
+                    return content;
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>Reads one copy of a blob. Returns null if it is missing or damaged.</summary>
+    public async Task<Spool?> TryReadAsync(BlobCopy copy, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RequireAsync(copy.File, cancellationToken);
+        }
+        catch (DamagedFileException)
+        {
+            return null;
+        }
+    }
+
+    public string HashOf(BlobId blob) => Convert.ToHexStringLower(HMACSHA256.HashData(_namingKey, blob.Bytes.ToArray()), 0, HashBytes);
+
+    /// <summary>Lists the numbers in one of the folders of <see cref="TargetNames"/>, the lowest first.</summary>
+    public async Task<List<long>> ListNumbersAsync(string folder, CancellationToken cancellationToken)
+    {
+        List<string> names = await Store.ListAsync(folder, cancellationToken).ToListAsync(cancellationToken);
+        await RequirePresentAsync(cancellationToken);
+        return [.. names.Select(name => TargetNames.FindNumber(folder, name)).OfType<long>().Order()];
+    }
+
+    /// <summary>Lists the copies, or the marks of damaged copies, whose names have a prefix.</summary>
+    public IAsyncEnumerable<BlobCopy> ListCopiesAsync(string prefix, CancellationToken cancellationToken) =>
+        Store.ListAsync(prefix, cancellationToken).Select(TargetNames.FindCopy).OfType<BlobCopy>();
+
+    /// <summary>Encrypts and adds a file. Returns false if the name is taken.</summary>
+    public Task<bool> AddAsync(string name, IBlobSource content, CancellationToken cancellationToken) =>
+        Store.AddAsync(name, _key.Encrypt(name, content), cancellationToken);
+
+    /// <summary>Adds a list of blobs. Returns false if the name is taken.</summary>
+    public async Task<bool> AddListAsync(string name, IEnumerable<ListedBlob> blobs, CancellationToken cancellationToken)
+    {
+        await using FileStream list = TemporaryFile.Create(ScratchFolder, BufferBytes);
+        foreach (ListedBlob blob in blobs)
+            blob.WriteTo(list);
+        await list.FlushAsync(cancellationToken);
+        return await AddAsync(name, new FileBlobSource(list.SafeFileHandle), cancellationToken);
+    }
+
+    /// <summary>Makes a backup visible, after everything that it needs has become durable.</summary>
+    public async Task FinishAsync(StoredBackup backup, CancellationToken cancellationToken)
+    {
+        Store.Sync();
+        await AddAsync(TargetNames.Of(TargetNames.Backups, backup.Number), Serialize(backup), cancellationToken);
+        Store.Sync();
+    }
+
+    /// <summary>Throws if the target has disappeared, because its files would otherwise count as missing.</summary>
+    public async Task RequirePresentAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            using Spool header = await ReadAsync(Store, _key, TargetNames.Header, ScratchFolder, cancellationToken)
+                ?? throw new BackupException($"The target {Store.Place} has disappeared.");
+        }
+        catch (DamagedFileException exception)
+        {
+            throw new BackupException($"The target {Store.Place} can no longer be read. {exception.Message}", exception);
+        }
+    }
+
+    public void Dispose() => Store.Dispose();
+
+    private static Task<Spool?> ReadAsync(
+        ITargetStore store, BackupKey key, string name, string? scratchFolder, CancellationToken cancellationToken) =>
+        store.ReadAsync(name, (length, fill) => key.DecryptAsync(name, length, fill, scratchFolder), cancellationToken);
+
+    private static MemoryBlobSource Serialize<T>(T value) => new(JsonSerializer.SerializeToUtf8Bytes(value, BackupArchive.Json));
+
+    private static T Parse<T>(Spool json) => JsonSerializer.Deserialize<T>(json.Stream, BackupArchive.Json)!;
+
+    private async Task<Spool> RequireAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReadAsync(Store, _key, name, ScratchFolder, cancellationToken)
+                ?? throw new DamagedFileException($"The file {name} is missing.");
+        }
+        catch (DamagedFileException)
+        {
+            await RequirePresentAsync(cancellationToken);
+            throw;
+        }
+    }
+
+    private async IAsyncEnumerable<ListedBlob> ReadEntriesAsync(string name, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using Spool list = await RequireAsync(name, cancellationToken);
+        foreach (ListedBlob blob in ListedBlob.ReadAll(list.Stream))
+            yield return blob;
+    }
+}
