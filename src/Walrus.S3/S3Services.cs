@@ -121,6 +121,7 @@ internal static class S3Services
         services.AddSingleton<ErasedSnapshots>();
         services.AddSingleton<CatalogFence>();
         services.AddSingleton<BackupHolds>();
+        services.AddSingleton<BackupRuns>();
         services.AddSingleton<HoldRecovery>();
     }
 
@@ -150,6 +151,7 @@ internal static class S3Services
     {
         services.AddSingleton<S3Metrics>();
         services.AddSingleton<S3Health>();
+        services.AddSingleton<BackupMonitor>();
         services.AddOutlook<S3Outlook>();
         services.AddOutlook<BucketMonitor>();
         services.AddOutlook<KeyMonitor>();
@@ -218,6 +220,7 @@ internal static class S3Services
         services.AddSingleton<NotificationEndpoints>();
         services.AddSingleton<KeyEndpoints>();
         services.AddSingleton<ManagementEndpoints>();
+        services.AddSingleton<BackupEndpoints>();
         services.AddSingleton<StatusEndpoint>();
         services.AddSingleton<WebsiteEndpoint>();
         services.AddSingleton<MinioProbes>();

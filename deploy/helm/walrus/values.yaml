@@ -91,6 +91,20 @@ s3:
   # The Secret has AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and the policy under policyKey. Restart the gateways after you change it.
   keys: {}
 
+backup:
+  # A bucket of another service, such as s3://backups/walrus. A CronJob then copies the whole cluster there.
+  to: ""
+  # A Secret with backup-key (from `openssl rand -hex 32`), AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, if the service
+  # needs it, AWS_REGION. Keep a copy of backup-key outside the cluster, because no backup can be read without it.
+  secretName: ""
+  schedule: "0 3 * * *"
+  # How far back the backups reach. Empty: none is removed, so the bucket's key need not be allowed to delete.
+  keep: 30d
+  resources:
+    requests:
+      cpu: 500m
+      memory: 1Gi
+
 tls:
   # A Secret of type kubernetes.io/tls. With it, the gateways serve only HTTPS, and pick up a renewed certificate.
   secretName: ""

@@ -14,13 +14,16 @@ internal static class BackupCommands
 
     public static Command CreateBackup(CommandConsole console) => Forward(
         console,
-        new Command("backup", "Writes the keys, the ledger and S3's names into one archive, while the server runs."),
-        new Option<string>("--hold")
-        {
-            Description = "Leave encrypted S3 files out, and have the server keep their quilts this long, such as 30d.",
-            HelpName = "DURATION",
-        },
-        Flag.Create("--without-packed", "Leave out the bytes of S3 files that are packed in quilts."));
+        TargetCommands.CreateParent(console),
+        [
+            .. TargetCommands.CreateOptions(),
+            new Option<string>("--hold")
+            {
+                Description = "With FILE: leave encrypted S3 files out, and have the server keep their quilts this long, such as 30d.",
+                HelpName = "DURATION",
+            },
+            TargetCommands.CreateFlag("--without-packed", "With FILE: leave out the bytes of S3 files that are packed in quilts."),
+        ]);
 
     public static Command CreateRestore(CommandConsole console) => Forward(
         console,
@@ -45,6 +48,8 @@ internal static class BackupCommands
         };
         if (Array.Find(options, static option => option.Name == FromDisks) is { } fromDisks)
             RequireEither(command, file, fromDisks);
+        if (Array.Find(options, static option => option.Name == TargetCommands.To) is { } target)
+            TargetCommands.RequireEither(command, file, target);
         command.Arguments.Add(file);
         command.Arguments.Add(serverOptions);
         return new ForwardedCommand(console, command, ReadArguments) { SharesTerminal = true }.With(options);

@@ -12,6 +12,9 @@ internal sealed class ForwardedCommand(CommandConsole console, Command command, 
     /// <summary>Whether the server reads from this command's terminal, if there is one, so that it can ask a question.</summary>
     public bool SharesTerminal { get; init; }
 
+    /// <summary>The names of the commands that contain this one.</summary>
+    public string[] Parents { get; init; } = [];
+
     /// <summary>Adds options that are forwarded unchanged to the server, and sets the command's action.</summary>
     public Command With(params Option<string>[] options)
     {
@@ -24,14 +27,14 @@ internal sealed class ForwardedCommand(CommandConsole console, Command command, 
         {
             Option<string> json = parsed.GlobalOption(SharedOptions.JsonName);
             IEnumerable<string> own = options.Append(json).SelectMany(option => Repeat(parsed, option));
-            string[] arguments = [command.Name, .. readArguments(parsed), .. own];
+            string[] arguments = [.. Parents, command.Name, .. readArguments(parsed), .. own];
             return Run(parsed.GetValue(server) ?? DevelopmentServer.Find(AppContext.BaseDirectory), arguments);
         });
         return command;
     }
 
     private static string[] Repeat(ParseResult parsed, Option<string> option) =>
-        option.Arity.MinimumNumberOfValues > 0 && parsed.GetValue(option) is { } value ? [option.Name, value]
+        option.Arity.MaximumNumberOfValues > 0 && parsed.GetValue(option) is { } value ? [option.Name, value]
         : parsed.Has(option) ? [option.Name]
         : [];
 

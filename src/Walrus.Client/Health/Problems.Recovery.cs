@@ -3,6 +3,17 @@ namespace Walrus.Client.Health;
 // The problems of the copies from which a lost data folder or database is rebuilt.
 internal static partial class Problems
 {
+    public static readonly ProblemKind BackupOverdue = new("backup_overdue", Risk.WeakensProtection)
+    {
+        Title = new("A backup is overdue", "A backup was overdue"),
+        Cause = "The last complete [backup](../run/backup.md#watch-it) is older than 26 hours, and than one and a half times the longest "
+            + "recent gap between backups.",
+        Remedy = "Run `walrus backup --to` as usual, and fix what it reports. If you no longer back up that way, run `walrus backup forget`.",
+        Manual = "run/backup.md#watch-it",
+        Reporter = "S3",
+        HasPublicReason = true,
+    };
+
     public static readonly ProblemKind DatabaseWentBack = new("database_went_back", Risk.LosesData)
     {
         Title = new("The cluster's database has gone back in time", "The cluster's database had gone back in time"),

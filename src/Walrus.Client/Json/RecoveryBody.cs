@@ -17,6 +17,9 @@ internal sealed record RecoveryBody(
 {
     public const string Ready = "ready", NeedsKeys = "needs_keys", NeedsBackup = "needs_backup", Behind = "behind", Cluster = "cluster";
 
+    [Description("The age of the last complete backup, with the contents of all files; null if the process knows of none.")]
+    public long? CompleteBackupSecondsAgo { get; init; }
+
     /// <summary>The number of key shares needed to reconstruct the keys of a server with several disks.</summary>
     public const int SharesNeeded = 2;
 

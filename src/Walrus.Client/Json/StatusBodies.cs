@@ -108,6 +108,8 @@ internal sealed record NetworkStatusBody(
     /// <summary>Describes when the last backup was taken. Returns null if no process reports its recovery state.</summary>
     public string? DescribeBackup() => Processes.Min(static process => process.Recovery?.BackupSecondsAgo) switch
     {
+        _ when Processes.Min(static process => process.Recovery?.CompleteBackupSecondsAgo) is { } seconds =>
+            $"The last complete backup was taken {HumanText.RoundDuration(seconds)} ago.",
         { } seconds => $"The last backup was taken {HumanText.RoundDuration(seconds)} ago.",
         null => Processes.Any(static process => process.Recovery is not null) ? "No backup is recorded." : null,
     };

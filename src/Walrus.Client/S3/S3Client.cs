@@ -41,7 +41,7 @@ internal sealed record S3Answer(byte[] Body, Dictionary<string, string> Headers)
 /// The S3 client of <c>walrus s3</c> and the dashboard, which signs requests with one access key. Every method throws
 /// <see cref="S3ClientException"/> if it fails.
 /// </summary>
-internal sealed class S3Client(HttpMessageHandler network, Uri endpoint, string accessKey, string secretKey, TimeProvider time)
+internal sealed partial class S3Client(HttpMessageHandler network, Uri endpoint, string accessKey, string secretKey, TimeProvider time)
 {
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 

@@ -273,4 +273,7 @@ internal sealed record S3VerifiedBody(long Keys, S3FindingBody[] Findings, bool 
 [JsonSerializable(typeof(S3ReceiptBody))]
 [JsonSerializable(typeof(S3ExtentBody[]))]
 [JsonSerializable(typeof(S3VerifiedBody))]
+[JsonSerializable(typeof(S3RunBody))]
+[JsonSerializable(typeof(S3CertifiedBody[]))]
+[JsonSerializable(typeof(S3FindingBody[]))]
 internal sealed partial class S3Json : JsonSerializerContext;

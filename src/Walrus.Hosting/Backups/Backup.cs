@@ -1,6 +1,7 @@
 using Walrus.Client.S3;
 using Walrus.Client.Text;
 using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Start;
@@ -18,7 +19,11 @@ namespace Walrus.Hosting.Backups;
 /// <summary>
 /// The result of a backup. <c>Gap</c> explains why packed files are missing, and <c>IsFaulty</c> is set if that is an error.
 /// </summary>
-internal sealed record BackupResult(BackupManifest Manifest, string? Gap, bool IsFaulty);
+internal sealed record BackupResult(BackupManifest Manifest, string? Gap, bool IsFaulty)
+{
+    /// <summary>The last row id of S3's catalog in the archive.</summary>
+    public long LastRow { get; init; }
+}
 
 /// <summary>
 /// Writes all data that cannot be rebuilt into one archive while the servers run. S3's catalog is read first, in one transaction, so that
@@ -37,6 +42,21 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
 
     /// <summary>How long the server keeps the encrypted quilts; null to copy their files.</summary>
     public TimeSpan? HoldTime { get; init; }
+
+    /// <inheritdoc cref="ExportTarget.UsedBlob"/>
+    public Action<BlobId>? UsedBlob { get; init; }
+
+    /// <summary>The text of the cluster's secret. Only an archive that will be encrypted may get it.</summary>
+    public string? ClusterSecret { get; init; }
+
+    /// <summary>Writes the archive for a target into a temporary file.</summary>
+    public async Task<BackupResult> WriteAsync(FileStream temporary, CancellationToken cancellationToken)
+    {
+        LedgerStore? store = LedgerStore.Of(options);
+        Genesis genesis = await FindGenesisAsync(store, cancellationToken);
+        using BackupArchive.Writer archive = new(temporary);
+        return await FillAsync(archive, store, genesis, hold: null, cancellationToken);
+    }
 
     public async Task<BackupResult> WriteAsync(string path, CancellationToken cancellationToken)
     {
@@ -83,6 +103,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         ExportTarget target = new(Entry(BackupArchive.Names), Entry(BackupArchive.PendingFiles), packed)
         {
             Hold = hold is null ? null : (hold.Id, Entry(BackupArchive.HeldFiles)),
+            UsedBlob = UsedBlob,
         };
         CatalogExport? names = await SaveNamesAsync(target, network, cancellationToken);
         SavedLedger? ledger = store is null || SkipsLedger
@@ -115,9 +136,9 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         manifest = manifest with { Mode = ServerMode.Find(options.Data), NoKeysOnDisks = options.Data?.NoKeysOnDisks.IsSet == true };
         await archive.FinishAsync(manifest with { IsAutomatic = IsAutomatic });
         bool isFaulty = gap is not null && !SkipsPackedFiles;
-        if (!IsAutomatic && !isFaulty)
+        if (!IsAutomatic && !isFaulty && UsedBlob is null)
             BackupRecord.Save(options.DataFolder, taken, keys, progress);
-        return new BackupResult(manifest, gap, isFaulty);
+        return new BackupResult(manifest, gap, isFaulty) { LastRow = names?.Summary.LastId ?? 0 };
 
         BackupEntry Entry(string name) => write => archive.AddAsync(name, write);
     }
@@ -206,6 +227,8 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         await using ClusterRegistry registry = new(options.RegistryConnection!, secret);
         SealedFounding founding = (await registry.ReadAsync(cancellationToken)).Founding ?? throw ClusterRegistry.NotImported;
         await archive.AddAsync(BackupArchive.Cluster, founding.Seal());
+        if (ClusterSecret is not null)
+            await archive.AddAsync(BackupArchive.Secret, System.Text.Encoding.UTF8.GetBytes(ClusterSecret));
     }
 
     private async Task<PackedFileCopy> SavePackedFilesAsync(

@@ -181,7 +181,7 @@ internal sealed class BackupArchive : IDisposable
     {
         private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-        private readonly string _path;
+        private readonly string? _path, _folder;
         private readonly FileStream _file;
         private readonly ZipArchive _zip;
         private readonly StringBuilder _checksums = new();
@@ -192,13 +192,21 @@ internal sealed class BackupArchive : IDisposable
             if (Path.Exists(_path))
                 throw new BackupException($"'{path}' already exists. Choose a new file name.");
 
-            DurableFile.CreateFolder(Path.GetDirectoryName(_path)!);
+            _folder = Path.GetDirectoryName(_path)!;
+            DurableFile.CreateFolder(_folder);
             _file = PortableFile.CreatePrivate($"{_path}.{Path.GetRandomFileName()}.part");
             _zip = new ZipArchive(_file, ZipArchiveMode.Create, leaveOpen: true);
         }
 
+        /// <summary>Writes into a temporary file, which remains the caller's.</summary>
+        public Writer(FileStream temporary)
+        {
+            (_file, _folder) = (temporary, Path.GetDirectoryName(temporary.Name));
+            _zip = new ZipArchive(_file, ZipArchiveMode.Create, leaveOpen: true);
+        }
+
         /// <summary>Creates a temporary file next to the archive, because the system's temporary folder may be in memory.</summary>
-        public FileStream CreateScratchFile() => TemporaryFile.Create(Path.GetDirectoryName(_path), BufferBytes);
+        public FileStream CreateScratchFile() => TemporaryFile.Create(_folder, BufferBytes);
 
         public async Task<T> AddAsync<T>(string name, Func<Stream, Task<T>> write)
         {
@@ -226,15 +234,19 @@ internal sealed class BackupArchive : IDisposable
             await AddAsync(ManifestName, JsonSerializer.SerializeToUtf8Bytes(manifest, Json));
             await AddAsync(Checksums, Encoding.UTF8.GetBytes(_checksums.ToString()));
             await _zip.DisposeAsync();
+            if (_path is null)
+                return;
             DurableFile.Sync(_file);
             await _file.DisposeAsync();
             PortableFile.Move(_file.Name, _path, overwrite: false);
-            DurableFile.SyncFolder(Path.GetDirectoryName(_path)!);
+            DurableFile.SyncFolder(_folder!);
         }
 
         /// <summary>Removes an unfinished file.</summary>
         public void Dispose()
         {
+            if (_path is null)
+                return;
             _file.Dispose();
             File.Delete(_file.Name);
         }

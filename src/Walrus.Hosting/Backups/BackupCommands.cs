@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Walrus.Client.Files;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
+using Walrus.Hosting.Backups.Runs;
 using Walrus.Hosting.Cloud;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
@@ -47,7 +48,7 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
     {
         Description = "Leave encrypted S3 files out, and have the server keep their quilts this long, such as 30d.",
         HelpName = "DURATION",
-        CustomParser = ParseHold,
+        CustomParser = static given => ParseLifetime(given, "--hold"),
     };
 
     /// <summary>Reads a line that the operator types. This is null if there is no terminal.</summary>
@@ -63,9 +64,12 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
 
     public async Task<int> InvokeAsync(string[] args)
     {
+        if (TargetCommands.IsAskedFor(args))
+            return await InvokeAsync(new TargetCommands(output, error, configure, TimeProvider.System).Create(args, GuardAsync), args);
+
         bool isBackup = args[0] == "backup";
         Command command = isBackup
-            ? new("backup", "Writes the keys, the ledger and S3's names into one archive, while the server runs.") { _file, _hold }
+            ? new("backup", "Writes the keys, the ledger and S3's names into one archive. --to also copies the files.") { _file, _hold }
             : CreateRestore();
         _file.Validators.Add(RequireFile);
         command.Options.Add(_withoutPacked);
@@ -80,7 +84,11 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
                 ? await BackUpAsync(options, parsed, cancellationToken)
                 : await RestoreAsync(options, configuration, parsed, RepeatOptions(server.GivenByName(parsed)), cancellationToken);
         }));
+        return await InvokeAsync(command, args);
+    }
 
+    private async Task<int> InvokeAsync(Command command, string[] args)
+    {
         ParseResult result = new RootCommand { command }.Parse(args, ServerArguments.Parsing);
         InvocationConfiguration invocation = new() { Output = output, Error = error, EnableDefaultExceptionHandler = false };
         if (result.Errors.Count == 0)
@@ -115,13 +123,13 @@ internal sealed class BackupCommands(TextWriter output, TextWriter error, Func<I
             file.AddError("The archive must be a file: it cannot be standard input or output.");
     }
 
-    private static TimeSpan? ParseHold(ArgumentResult given)
+    public static TimeSpan? ParseLifetime(ArgumentResult given, string option)
     {
         // The one-hour minimum also rejects "1m" (one minute), which a user may have meant as one month.
         string text = given.Tokens[0].Value;
         if (Quantity.TryParseDuration(text, out TimeSpan time) && time >= TimeSpan.FromHours(1) && time <= S3HoldBody.MaxDuration)
             return time;
-        given.AddError($"--hold takes a duration from 1h to 10y, such as 30d or 6mo, not '{text.Visible()}'.");
+        given.AddError($"{option} takes a duration from 1h to 10y, such as 30d or 6mo, not '{text.Visible()}'.");
         return null;
     }
 

@@ -4,6 +4,8 @@ using Walrus.Client.S3;
 using Walrus.Client.Text;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.S3;
+using Walrus.S3;
 using Walrus.S3.Catalog;
 
 namespace Walrus.Hosting.Backups;
@@ -34,6 +36,21 @@ internal sealed class RunningS3 : IDisposable
             served?.Configure(sockets);
         });
         (_client, _time) = (new S3Client(_network, served?.S3 ?? endpoint, accessKey, secretKey, time), time);
+    }
+
+    public S3Client Client => _client;
+
+    /// <summary>Connects to a cluster's S3 from a host that runs no server. It finds the root key as a gateway does.</summary>
+    /// <param name="certificate">A PEM file with the only certificate to accept.</param>
+    public static async Task<RunningS3> ConnectAsync(
+        string url, string? certificate, ServerOptions options, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (!Uri.TryCreate(url, UriKind.Absolute, out Uri? endpoint) || endpoint.Scheme is not ("http" or "https"))
+            throw new BackupException("--via takes an HTTP or HTTPS address.");
+        if (options.ClusterSecret is null)
+            throw new BackupException("--via needs Walrus__ClusterSecret and the cluster's database.");
+        S3Credentials key = options.S3Settings.RootKey ?? await S3CheckCommand.DeriveRootKeyAsync(options, cancellationToken);
+        return new RunningS3(endpoint, key.AccessKey, key.SecretKey, new ServedAddresses(endpoint, endpoint, certificate), time);
     }
 
     /// <summary>

@@ -6,13 +6,14 @@ using Walrus.Hosting.Recovery.Keys;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.Replica;
+using Walrus.S3.Maintenance;
 
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>Reports what could be recovered if the data folder were lost now.</summary>
 internal sealed class RecoveryStatus(
     ServerOptions options, LedgerReplica replica, NetworkClock clock, RecoveryDisks? disks = null, RecoveryCopies? copies = null,
-    KeyShares? shares = null) : IOutlookSource
+    KeyShares? shares = null, BackupMonitor? backups = null) : IOutlookSource
 {
     // This notice does not make the server Degraded, because the operator may have backed up the keys by other means.
     private static readonly OutlookEntry UnsavedKeys =
@@ -46,7 +47,10 @@ internal sealed class RecoveryStatus(
             : shares is { AreEnough: true } ? RecoveryBody.Ready
             : RecoveryBody.NeedsKeys;
         long? secondsAgo = clock.Underlying.GetUtcNow() - LastBackup?.Taken is { } age ? Math.Max(0, (long)age.TotalSeconds) : null;
-        return new RecoveryBody(state, current, shares?.Count ?? 0, secondsAgo, disks?.HasSliversBesideData ?? false);
+        return new RecoveryBody(state, current, shares?.Count ?? 0, secondsAgo, disks?.HasSliversBesideData ?? false)
+        {
+            CompleteBackupSecondsAgo = (long?)backups?.Age?.TotalSeconds,
+        };
     }
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)

@@ -53,7 +53,7 @@ internal static class S3CheckCommand
         }
     }
 
-    private static async Task<S3Credentials> DeriveRootKeyAsync(ServerOptions options, CancellationToken cancellationToken)
+    public static async Task<S3Credentials> DeriveRootKeyAsync(ServerOptions options, CancellationToken cancellationToken)
     {
         if (options.ClusterSecret is not { } secret)
             throw new OptionException("check-s3 needs Walrus__ClusterSecret and the database, or Walrus__S3AccessKey and its secret.");

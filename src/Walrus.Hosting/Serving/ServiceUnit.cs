@@ -11,8 +11,8 @@ namespace Walrus.Hosting.Serving;
 internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, string user)
 {
     public const string DefaultUser = "walrus", SocketVariable = "NOTIFY_SOCKET";
+    public const string EnvironmentFile = "/etc/walrus/environment";
 
-    private const string EnvironmentFile = "/etc/walrus/environment";
     private const int FirstUnprivilegedPort = 1024;
 
     private static readonly TimeSpan DefaultDrain = TimeSpan.FromSeconds(90), BeyondDrain = TimeSpan.FromSeconds(20);
@@ -66,12 +66,17 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
         }
     }
 
-    /// <exception cref="OptionException">An argument cannot be written in a systemd unit.</exception>
-    public string Format(string[] program)
+    /// <exception cref="OptionException">The text cannot be the name of a user.</exception>
+    public static void RequireUserName(string user)
     {
         if (user.Length == 0 || user[0] == '-' || !user.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._-".Contains(letter)))
             throw new OptionException($"--user {user}: expected the name of a user.");
+    }
 
+    /// <exception cref="OptionException">An argument cannot be written in a systemd unit.</exception>
+    public string Format(string[] program)
+    {
+        RequireUserName(user);
         if (Server.NewFolder is { } folder && !Directory.Exists(folder))
             throw new OptionException($"There is no folder {folder}. Start the server once without --print-unit, which creates it.");
 
@@ -135,7 +140,7 @@ internal sealed class ServiceUnit(ServeRequest request, ServerOptions options, s
     private static string VariableOf(ServerOption option) => option.Key.Replace(":", "__", StringComparison.Ordinal);
 
     /// <summary>Quotes a word as <c>systemd.syntax</c> requires, and escapes percent signs so that systemd does not expand them.</summary>
-    private static string Quote(string word)
+    public static string Quote(string word)
     {
         if (word.Any(char.IsControl))
             throw new OptionException("--print-unit: a unit cannot have a path or a value with a control character.");

@@ -3,6 +3,7 @@ using System.Data.Common;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 using Walrus.Core.Files;
+using Walrus.Core.Identifiers;
 using Walrus.Storage.Postgres;
 
 namespace Walrus.S3.Catalog;
@@ -41,6 +42,9 @@ internal sealed record ExportTarget(BackupEntry Rows, BackupEntry PendingFiles, 
 {
     /// <summary>The backup's hold, and the entry that lists the files in its quilts.</summary>
     public (long Number, BackupEntry List)? Hold { get; init; }
+
+    /// <summary>Receives each blob that has a file. If this is set, the backup copies whole blobs, so no packed files are listed.</summary>
+    public Action<BlobId>? UsedBlob { get; init; }
 }
 
 /// <summary>Calls <paramref name="write"/> with the stream of an entry in the backup.</summary>
@@ -77,7 +81,7 @@ internal abstract class CatalogBackup
         (string, string)[] tables = CatalogSchema.SavedTablesOf(summary.Version, hasHolds: summary.Holds.Count > 0);
         await target.Rows(content => SnapshotFormat.SaveTablesAsync(db, content, tables, onlyChanges: false, progress));
         await target.PendingFiles(db.CopyPendingAsync);
-        return await ListPackedAsync(db, summary, target);
+        return await (target.UsedBlob is { } used ? ListUsedAsync(db, summary, used) : ListPackedAsync(db, summary, target));
     });
 
     /// <summary>Exports a snapshot that contains only the backup holds. The catalog must have holds.</summary>
@@ -106,6 +110,15 @@ internal abstract class CatalogBackup
     public Task<long> UndoMovesAsync(SavedCatalog saved) => UseAsync(engine => new CatalogImport(engine, saved).UndoMovesAsync());
 
     protected abstract ISqlEngine OpenEngine();
+
+    private static async Task<CatalogExport> ListUsedAsync(SqlSession db, CatalogSummary summary, Action<BlobId> used)
+    {
+        await using DbDataReader row = await db.OpenAsync(
+            "SELECT blob_id FROM blob l WHERE EXISTS (SELECT 1 FROM extent e WHERE e.blob IS NOT NULL AND e.blob = l.id)");
+        while (await row.ReadAsync())
+            used(new BlobId((byte[])row[0]));
+        return new CatalogExport(summary, PackedFiles: 0, HeldFiles: 0);
+    }
 
     /// <summary>
     /// Lists the files to copy. A file is omitted only if its quilt is held in the same transaction that read the file's row.

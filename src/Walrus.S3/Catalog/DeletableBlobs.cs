@@ -38,6 +38,9 @@ internal static class DeletableBlobs
 
     private const string MayNeedBytes = "(live > 0 OR released = 0 OR purge_at IS NOT NULL)";
 
+    // The hold is read in the transaction that marks a blob for deletion, so no blob can slip past a backup that has just begun.
+    private static readonly string MayGo = $"{BlobTable.IsDead} AND NOT {RunHolds.CoverBlob}";
+
     private const string Twins = $"FROM blob t WHERE t.blob_id = l.blob_id AND t.id <> l.id AND {MayNeedBytes}";
 
     // Matches a lost blob whose files have been stored again since the last snapshot.
@@ -51,7 +54,7 @@ internal static class DeletableBlobs
 
     /// <summary>Returns whether any unused blob can be deleted without a grace period. A new snapshot may be needed first.</summary>
     public static async Task<bool> HasReleasedBlobAsync(this SqlSession db) =>
-        await db.NumberAsync($"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 LIMIT 1") != 0;
+        await db.NumberAsync($"SELECT id FROM blob WHERE {MayGo} AND released = 1 LIMIT 1") != 0;
 
     /// <summary>Finds the blobs of a bucket that have been unreferenced for the grace period.</summary>
     public static Task<List<long>> FindDeadBlobsAsync(this SqlSession db, long bucket, TimeSpan grace, int limit) =>
@@ -66,7 +69,7 @@ internal static class DeletableBlobs
 
     /// <summary>Finds blobs whose files have all been deleted by users. The last snapshot may still refer to those files.</summary>
     public static Task<List<long>> FindBlobsOfDeletedFilesAsync(this SqlSession db, int limit) => db.QueryAsync(
-        $"SELECT id FROM blob WHERE {BlobTable.IsDead} AND released = 1 AND moved = 0 LIMIT $1", static row => row.GetInt64(0), limit);
+        $"SELECT id FROM blob WHERE {MayGo} AND released = 1 AND moved = 0 LIMIT $1", static row => row.GetInt64(0), limit);
 
     /// <summary>Lists the blobs of an encoding that are released, and that the ledger may still have.</summary>
     public static Task<List<EmptiedBlob>> ListEmptiedBlobsAsync(this SqlSession db, BucketEncoding encoding, int limit) => db.QueryAsync(
@@ -124,7 +127,7 @@ internal static class DeletableBlobs
     /// </summary>
     private static Task<List<long>> FindOutsideSnapshotAsync(this SqlSession db, string filter, params object?[] values) => db.QueryAsync(
         $"""
-        WITH dead AS (SELECT id, state FROM blob WHERE {BlobTable.IsDead} AND {filter} ORDER BY touched LIMIT 2000)
+        WITH dead AS (SELECT id, state FROM blob WHERE {MayGo} AND {filter} ORDER BY touched LIMIT 2000)
         {SelectOutsideSnapshot}
         LIMIT $1
         """,

@@ -22,7 +22,7 @@ internal static class MovableBlobs
     private const string Select =
         $"SELECT id, live, merges, touched, compact FROM blob WHERE {IsLive} AND bucket = $1 AND compact = $2";
 
-    private static readonly string IsHeld = HoldTable.IsHeld("blob");
+    private static readonly string IsHeld = $"({HoldTable.IsHeld("blob")} OR {RunHolds.CoverBlob})";
 
     /// <summary>
     /// Returns the condition under which an encrypted extent <c>e</c> may leave its blob <c>l</c>: it shares the blob, or the blob is

@@ -36,6 +36,12 @@ internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
     /// <summary>The key for <see cref="RecoveryNote"/>, whose stamp is the date of the recovery.</summary>
     public const long Recovery = -13;
 
+    /// <summary>The key for <see cref="Catalog.RunHolds"/>, whose stamp is a row id.</summary>
+    public const long RunHolds = -40;
+
+    /// <summary>The key for the dates of the last complete backups. Its stamp is ignored.</summary>
+    public const long Backups = -41;
+
     public const string Create = "CREATE TABLE progress (bucket bigint PRIMARY KEY, stamp bigint NOT NULL, document text NOT NULL)";
 
     public static void Forget(SqlSession db, long bucket) => db.Execute("DELETE FROM progress WHERE bucket = $1", bucket);

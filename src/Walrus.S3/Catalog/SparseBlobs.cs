@@ -20,7 +20,7 @@ internal static class SparseBlobs
     // byte that it frees.
     private const string IsWasteful = "size * 99 - live * 100 >= 0 AND live > 0 AND state = 0 AND locked_epoch IS NULL";
 
-    private static readonly string IsHeld = HoldTable.IsHeld("blob");
+    private static readonly string IsHeld = $"({HoldTable.IsHeld("blob")} OR {RunHolds.CoverBlob})";
 
     // Matches a blob whose deleted files may still be needed by a backup, because it changed after the oldest active hold began. Only these
     // blobs wait for their rewrite. If all held blobs waited, overlapping holds could block them forever.

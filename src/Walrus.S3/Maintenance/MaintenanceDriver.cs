@@ -171,6 +171,8 @@ internal sealed partial class MaintenanceDriver(
         foreach (long bucket in buckets)
             hasWorked |= await keep(bucket).WaitAsync(cancellationToken);
         await Health.MeasureAsync();
+        await services.GetRequiredService<BackupRuns>().EndDueAsync(cancellationToken);
+        await services.GetRequiredService<BackupMonitor>().MeasureAsync();
         await services.GetRequiredService<ColumnStores>().ReportAsync(cancellationToken);
         await services.GetRequiredService<CalendarMonitor>().SaveIfDueAsync(cancellationToken);
 

@@ -19,7 +19,7 @@ internal sealed class S3Routes(
     BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
     DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
     ManagementEndpoints management, StatusEndpoint status, LockEndpoints locks, WebsiteEndpoint website,
-    NotificationEndpoints notifications, KeyEndpoints keys, UndoEndpoints undo, RequestBudget budget)
+    NotificationEndpoints notifications, KeyEndpoints keys, UndoEndpoints undo, BackupEndpoints backups, RequestBudget budget)
 {
     public const string DeleteVersion = "DeleteVersion";
 
@@ -131,6 +131,7 @@ internal sealed class S3Routes(
         ("POST", ["rewinds", string bucket, string step]) => ForRewind(bucket, step, RewindScope.Everything),
         ("POST", ["rewinds", string bucket, string step, "deleted"]) => ForRewind(bucket, step, RewindScope.OnlyDeleted),
         ("POST", ["snapshot"]) => Route("Snapshot", S3Action.Administer, management.TakeSnapshotAsync),
+        (_, ["backups", .. var rest]) => backups.Find(method, rest) is { } found ? Route(found.Name, S3Action.Administer, found.Run) : null,
         ("POST", ["holds"]) => Route("CreateHold", S3Action.Administer, management.CreateHoldAsync),
         ("DELETE", ["holds", string id]) => Route("ReleaseHold", S3Action.Administer, request => management.ReleaseHoldAsync(request, id)),
         ("POST", ["webhooks", string name, "retry"]) =>

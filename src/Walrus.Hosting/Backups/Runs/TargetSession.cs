@@ -1,0 +1,51 @@
+using Walrus.Hosting.Backups.Targets;
+using Walrus.Hosting.Options;
+
+namespace Walrus.Hosting.Backups.Runs;
+
+/// <summary>A running server, its hold and its target, for the duration of a command. It owns the connection and the progress log.</summary>
+internal sealed class TargetSession(ServerOptions options, RunningS3 server, TimeProvider time, ProgressLog progress) : IAsyncDisposable
+{
+    private HeldRun? _hold;
+    private BackupTarget? _target;
+
+    /// <param name="takesOver">Whether to end an earlier run to this target, which has usually been killed.</param>
+    public async Task BeginAsync(TargetAccess access, bool takesOver, bool mayCreate, CancellationToken cancellationToken)
+    {
+        _hold = await HeldRun.BeginAsync(server.Client, access.Place, takesOver, time, progress, cancellationToken);
+        _target = await _hold.GuardAsync(
+            stop => access.OpenForAsync(server.Client, _hold.Body, options.DataFolder, mayCreate, stop), cancellationToken);
+    }
+
+    public async Task<RunResult> BackUpAsync(string? clusterSecret, CancellationToken cancellationToken)
+    {
+        BackupRun run = new(options, server.Client, _hold!, _target!, time, progress) { ClusterSecret = clusterSecret };
+        RunResult result = await _hold!.GuardAsync(run.RunAsync, cancellationToken);
+        progress.Pause();
+        return result;
+    }
+
+    /// <summary>Returns null, and says why, if this server may not prune.</summary>
+    public async Task<PruningResult?> PruneAsync(TimeSpan keep, CancellationToken cancellationToken)
+    {
+        // No blob needs the hold any longer. It remains, so that no other run of this server begins unnoticed.
+        Pruning pruning = new(_target!, progress) { RequireTurnAsync = stop => _hold!.RenewAsync(lastRow: 0, stop) };
+        PruningResult result = await _hold!.GuardAsync(
+            async stop =>
+            {
+                await pruning.RequireTurnAsync(stop);
+                return await pruning.RunAsync(keep, _hold.Body.Earliest, stop);
+            },
+            cancellationToken);
+        progress.Pause();
+        return result;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        progress.Pause();
+        await (_hold?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await progress.DisposeAsync();
+        server.Dispose();
+    }
+}
