@@ -70,6 +70,7 @@ internal static class S3Services
         services.AddSingleton<BlobAccount>();
         services.AddSingleton<BlobNetwork>();
         services.AddSingleton<BlobSizes>();
+        services.AddSingleton<CertifiedBlobs>();
         services.AddSingleton<ColumnStores>();
         services.AddSingleton<WorkingDisks>();
         services.AddSingleton<SpareSpace>();

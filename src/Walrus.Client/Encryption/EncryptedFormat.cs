@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Walrus.Client.Encryption;
 
-/// <summary>The sizes, keys and nonces of docs/spec/encryption.md, which encrypted blobs and the files of a backup's target share.</summary>
+/// <summary>The sizes, keys and nonces of docs/spec/encryption.md, which encrypted blobs and backups share.</summary>
 internal static class EncryptedFormat
 {
     public const int MagicBytes = 4, SaltBytes = 32, HeaderBytes = MagicBytes + SaltBytes, ChunkBytes = 64 << 10, TagBytes = 16;

@@ -8,7 +8,7 @@ internal static partial class Problems
         Title = new("A backup is overdue", "A backup was overdue"),
         Cause = "The last complete [backup](../run/backup.md#watch-it) is older than 26 hours, and than one and a half times the longest "
             + "recent gap between backups.",
-        Remedy = "Run `walrus backup --to` as usual, and fix what it reports. If you no longer back up that way, run `walrus backup forget`.",
+        Remedy = "Run `walrus backup --to` as usual, and fix what it reports. If you have stopped for good, run `walrus backup forget`.",
         Manual = "run/backup.md#watch-it",
         Reporter = "S3",
         HasPublicReason = true,

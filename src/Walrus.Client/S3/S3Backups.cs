@@ -42,7 +42,7 @@ internal sealed partial class S3Client
     /// <summary>Renews a run's hold. If that succeeds, S3 has deleted none of the held blobs since the run began.</summary>
     /// <param name="lastRow">The last row of the catalog that the run has saved, if that is known. Later blobs need no hold.</param>
     public async Task RenewRunAsync(string id, long? lastRow, CancellationToken cancellationToken) => RequireEmpty(
-        await SendAsync(HttpMethod.Put, $"{BackupPath}/runs/{id}", [("last-row", lastRow is null ? null : $"{lastRow}")], cancellationToken));
+        await SendAsync(HttpMethod.Put, $"{BackupPath}/runs/{id}", [("last-row", $"{lastRow ?? long.MaxValue}")], cancellationToken));
 
     public async Task EndRunAsync(string id, CancellationToken cancellationToken) =>
         RequireEmpty(await SendAsync(HttpMethod.Delete, $"{BackupPath}/runs/{id}", [], cancellationToken));
@@ -59,7 +59,7 @@ internal sealed partial class S3Client
         S3Json.Default.S3CertifiedBodyArray, static _ => true);
 
     /// <summary>Reads a whole blob into the stream that <paramref name="open"/> returns for its length.</summary>
-    /// <param name="isVerified">Whether the server verifies the slivers, and reads around damaged ones. Otherwise bytes may be wrong.</param>
+    /// <param name="isVerified">Whether the server verifies the slivers, and avoids damaged ones. If not, bytes may be wrong.</param>
     public async Task ReadCertifiedAsync(BlobId blob, bool isVerified, Func<long, Stream> open, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request =

@@ -1,14 +1,15 @@
 using System.Security.Cryptography;
 using Walrus.Client.S3;
-using Walrus.Grains.Placement;
-using Walrus.Grains.Time;
 using Walrus.Ledger.Releases;
+using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Placement;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Maintenance;
 
 /// <summary>Begins, renews and ends the <see cref="RunHolds"/> of <c>walrus backup --to</c>.</summary>
-internal sealed class BackupRuns(CatalogDatabase catalog, ISqlEngine engine, ISiloStatusOracle silos, ClusterRelease release, NetworkClock clock)
+internal sealed class BackupRuns(
+    CatalogDatabase catalog, ISqlEngine engine, ISiloStatusOracle silos, ClusterRelease release, NetworkClock clock)
 {
     public static readonly TimeSpan MaxDuration = TimeSpan.FromHours(1);
 

@@ -16,7 +16,8 @@ internal sealed record RunResult(StoredBackup Backup, long CopiedBlobs, long Cop
 /// pruning removes them, then the blobs that the target lacks, then the archive, and last the file that makes the backup visible. It
 /// changes no file, so a kill harms no earlier backup, and the next run finds the blobs that were copied.
 /// </summary>
-internal sealed class BackupRun(ServerOptions options, S3Client server, HeldRun hold, BackupTarget target, TimeProvider time, ProgressLog progress)
+internal sealed class BackupRun(
+    ServerOptions options, S3Client server, HeldRun hold, BackupTarget target, TimeProvider time, ProgressLog progress)
 {
     /// <summary>The text of the cluster's secret, which goes into the archive.</summary>
     public string? ClusterSecret { get; init; }
@@ -138,7 +139,8 @@ internal sealed class BackupRun(ServerOptions options, S3Client server, HeldRun 
 
     private async Task<S3FindingBody[]> NameLostAsync(BlobIndex index, CancellationToken cancellationToken)
     {
-        BlobId[] lost = [.. index.ListLost().Where(static blob => blob.IsUsed).Take(S3RunBody.MaxNamedBlobs).Select(static of => of.Blob.Id)];
+        BlobId[] lost =
+            [.. index.ListLost().Where(static blob => blob.IsUsed).Take(S3RunBody.MaxNamedBlobs).Select(static blob => blob.Blob.Id)];
         if (lost is [])
             return [];
         progress.Report($"Looking for the objects that the backup lacks", cancellationToken);

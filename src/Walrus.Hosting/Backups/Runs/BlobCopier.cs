@@ -43,6 +43,8 @@ internal sealed class BlobCopier(S3Client server, BackupTarget target, BlobIndex
     private static bool IsBusy(S3ClientException failure) =>
         failure.Code is "SlowDown" or "ServiceUnavailable" || ConnectionFailure.IsRefused(failure);
 
+    private static bool MayPass(S3ClientException failure) => failure.Code is null or S3RunBody.Unreadable or "InternalError";
+
     private async Task CopyAsync(IndexedBlob blob, BoundedWork checks, CancellationToken cancellationToken)
     {
         try
@@ -58,7 +60,8 @@ internal sealed class BlobCopier(S3Client server, BackupTarget target, BlobIndex
             RecordAbsence(blob, failure);
         }
 
-        async Task<Spool> ReadVerifiedAsync() => await RetryAsync(() => ReadAsync(blob.Blob, true, checks, cancellationToken), cancellationToken)
+        async Task<Spool> ReadVerifiedAsync() =>
+            await RetryAsync(() => ReadAsync(blob.Blob, isVerified: true, checks, cancellationToken), cancellationToken)
             ?? throw new S3ClientException(S3RunBody.Inconsistent, "Its content does not have its id.");
     }
 
@@ -72,7 +75,7 @@ internal sealed class BlobCopier(S3Client server, BackupTarget target, BlobIndex
             progress.Warn($"The blob {blob.Blob.Id} cannot be copied. {cause}");
     }
 
-    /// <summary>Reads a blob without the server's verification. Returns null if that fails, and the verified read will then say why.</summary>
+    /// <summary>Reads a blob without the server's verification. If that fails, the verified read will say why.</summary>
     private async Task<Spool?> TryReadAsync(ListedBlob blob, BoundedWork checks, CancellationToken cancellationToken)
     {
         try
@@ -117,7 +120,7 @@ internal sealed class BlobCopier(S3Client server, BackupTarget target, BlobIndex
             {
                 progress.Report($"Waiting for the server. {failure.Message.Visible()}", cancellationToken);
             }
-            catch (S3ClientException failure) when (failure.Code is null or S3RunBody.Unreadable or "InternalError" && ++failures < Attempts)
+            catch (S3ClientException failure) when (MayPass(failure) && ++failures < Attempts)
             {
                 progress.Report($"Reading a blob again. {failure.Message.Visible()}", cancellationToken);
             }

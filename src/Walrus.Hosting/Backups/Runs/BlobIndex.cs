@@ -52,7 +52,7 @@ internal sealed class BlobIndex : IDisposable
         Execute(Schema);
     }
 
-    /// <summary>Notes that S3's names refer to a blob. Unless it is also added, it counts as lacking, because the ledger lacks it.</summary>
+    /// <summary>Notes that S3's names refer to a blob. Unless it is also added, the ledger lacks it, and so does the backup.</summary>
     public void AddUsed(BlobId blob) =>
         Execute("INSERT OR IGNORE INTO blob (id, hash, is_used) VALUES (@0, @1, 1)", blob.Bytes.ToArray(), _target.HashOf(blob));
 
@@ -64,7 +64,8 @@ internal sealed class BlobIndex : IDisposable
         """,
         blob.Id.Bytes.ToArray(), _target.HashOf(blob.Id), (int)blob.Encoding, blob.Size, backup);
 
-    public void MarkAbsent(BlobId blob, Absence why) => Execute("UPDATE blob SET absence = @1 WHERE id = @0", blob.Bytes.ToArray(), (int)why);
+    public void MarkAbsent(BlobId blob, Absence why) =>
+        Execute("UPDATE blob SET absence = @1 WHERE id = @0", blob.Bytes.ToArray(), (int)why);
 
     /// <summary>Reads which copies the target has now.</summary>
     public async Task LoadCopiesAsync(ProgressLog progress, CancellationToken cancellationToken)
@@ -86,7 +87,8 @@ internal sealed class BlobIndex : IDisposable
     public IEnumerable<IndexedBlob> ListAll() => List("1");
 
     /// <summary>Lists the blobs that a run has to copy.</summary>
-    public IEnumerable<IndexedBlob> ListLacking() => List($"absence IS NULL AND (last_backup IS NULL OR NOT EXISTS (SELECT 1 {IntactCopies}))");
+    public IEnumerable<IndexedBlob> ListLacking() =>
+        List($"absence IS NULL AND (last_backup IS NULL OR NOT EXISTS (SELECT 1 {IntactCopies}))");
 
     public IEnumerable<IndexedBlob> ListAbsent() => List("absence IS NOT NULL");
 
@@ -175,7 +177,7 @@ internal sealed class BlobIndex : IDisposable
             catch (SqliteException exception)
             {
                 throw new BackupException(
-                    $"The list of blobs cannot be kept in a temporary file. Set TMPDIR to a folder with room. {exception.Message}", exception);
+                    $"The list of blobs needs a temporary file. Set TMPDIR to a folder with room. {exception.Message}", exception);
             }
         }
     }

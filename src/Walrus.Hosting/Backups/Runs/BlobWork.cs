@@ -1,5 +1,5 @@
 using System.Threading.RateLimiting;
-using Walrus.Http;
+using Walrus.Runtime.Http;
 
 namespace Walrus.Hosting.Backups.Runs;
 

@@ -39,7 +39,7 @@ internal sealed class HeldRun : IAsyncDisposable
         }
         catch (S3ClientException exception)
         {
-            string cause = ConnectionFailure.IsRefused(exception) ? "This needs the server to be running, but nothing listens at its address."
+            string cause = ConnectionFailure.IsRefused(exception) ? "This needs the server to be running."
                 : exception.Code == "MethodNotAllowed" ? "The running server is too old for this. Upgrade every process."
                 : ConnectionFailure.WithAdvice(exception.Message, exception);
             throw new BackupException(cause, exception);
@@ -65,7 +65,8 @@ internal sealed class HeldRun : IAsyncDisposable
     }
 
     /// <inheritdoc cref="S3Client.RenewRunAsync"/>
-    public Task RenewAsync(long? lastRow, CancellationToken cancellationToken) => _server.RenewRunAsync(Body.Id, lastRow, cancellationToken);
+    public Task RenewAsync(long? lastRow, CancellationToken cancellationToken) =>
+        _server.RenewRunAsync(Body.Id, lastRow, cancellationToken);
 
     public async ValueTask DisposeAsync()
     {

@@ -13,7 +13,7 @@ internal sealed class Pruning(BackupTarget target, ProgressLog progress)
 {
     private const int FilesPerBatch = 500;
 
-    /// <summary>Throws if this pruning may no longer be the only writer of its server. It is called before each batch of deletions.</summary>
+    /// <summary>Throws if another run of this server may have begun. It is called before each batch of deletions.</summary>
     public required Func<CancellationToken, Task> RequireTurnAsync { get; init; }
 
     /// <summary>Keeps the backups that can restore any moment of the last <paramref name="keep"/>, and the newest complete one.</summary>

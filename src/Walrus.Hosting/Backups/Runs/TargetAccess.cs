@@ -39,7 +39,8 @@ internal sealed class TargetAccess(string location, string keyFile, IConfigurati
         if (!mayCreate)
         {
             throw new BackupException(
-                $"There are no backups in {Place}. If there should be, mount its disk or correct the name. To begin there, add {Init}. {Save}");
+                $"There are no backups in {Place}. If there should be, mount its disk or correct the name. "
+                + $"To begin there, add {Init}. {Save}");
         }
     }
 
@@ -71,7 +72,7 @@ internal sealed class TargetAccess(string location, string keyFile, IConfigurati
             throw new BackupException("The key must not be in the target, where it would protect nothing. Keep it elsewhere.");
         string?[] own = [options.DataFolder, .. options.Disks ?? []];
         if (own.OfType<string>().FirstOrDefault(folder => IsInside(Place, Path.GetFullPath(folder))) is { } shared)
-            throw new BackupException($"The target is in the server's own folder {shared}, and would be lost with it. Choose another disk.");
+            throw new BackupException($"The target would be lost with the server's own folder {shared}. Choose another disk.");
     }
 
     /// <summary>Addresses cannot tell whether two services are one, but the bytes of the target's first file can.</summary>

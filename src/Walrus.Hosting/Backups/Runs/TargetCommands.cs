@@ -159,7 +159,7 @@ internal sealed class TargetCommands(TextWriter output, TextWriter error, Func<I
     {
         ServerOptions options = ServedBackups.ReadOptions(Configure(parsed));
         if (options.Ledger is not null)
-            throw new BackupException("This process follows another operator's ledger, and heals from the others. Use `walrus backup FILE`.");
+            throw new BackupException("This process follows another operator's ledger. Use `walrus backup FILE`.");
         await EntraSignIn.ApplyAsync(options.AzureSettings, cancellationToken);
         return options;
     }
@@ -202,7 +202,7 @@ internal sealed class TargetCommands(TextWriter output, TextWriter error, Func<I
         error.WriteLine($"The user {user} must be able to read the key{(folder is null ? "" : $", and must own {folder.Visible()}")}.");
         if (folder is null)
             error.WriteLine($"Put AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY into {BackupUnits.BucketVariables}.");
-        error.WriteLine($"Make the first backup yourself, with {TargetAccess.Init}. Then run `systemctl enable --now walrus-backup.timer`.");
+        error.WriteLine($"Make the first backup with {TargetAccess.Init}. Then run `systemctl enable --now walrus-backup.timer`.");
         return Done;
     }
 
@@ -215,7 +215,7 @@ internal sealed class TargetCommands(TextWriter output, TextWriter error, Func<I
         foreach (ServerOption option in ServerOption.All.Where(option => given.ContainsKey(option.Name)))
         {
             if (option.IsSecret)
-                throw new BackupException($"--{option.Name}: every user can read a unit. Set its variable in {ServiceUnit.EnvironmentFile}.");
+                throw new BackupException($"--{option.Name}: anyone can read a unit. Set it in {ServiceUnit.EnvironmentFile}.");
             if (ServePlan.ForOneStart.Contains(option.Name))
                 throw new BackupException($"--{option.Name}: a unit would repeat it. Run the command with it once, yourself.");
             yield return $"--{option.Name}";

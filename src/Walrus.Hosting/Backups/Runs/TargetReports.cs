@@ -64,7 +64,7 @@ internal sealed class TargetReports(TextWriter output, TextWriter error, bool is
         if (check.Damaged - check.Damage.Count(static damage => damage.Blob is null) is > 0 and long blobs)
         {
             error.WriteLine(
-                $"Error: A restore would lack {HumanText.Count(blobs, "blob")}. The next backup stores again those that the server still has.");
+                $"Error: A restore would lack {HumanText.Count(blobs, "blob")}. The next run replaces those that the server still has.");
         }
     }
 

@@ -3,7 +3,7 @@ using Walrus.Hosting.Options;
 
 namespace Walrus.Hosting.Backups.Runs;
 
-/// <summary>A running server, its hold and its target, for the duration of a command. It owns the connection and the progress log.</summary>
+/// <summary>The server, hold and target of one command. It owns the connection and the progress log.</summary>
 internal sealed class TargetSession(ServerOptions options, RunningS3 server, TimeProvider time, ProgressLog progress) : IAsyncDisposable
 {
     private HeldRun? _hold;

@@ -55,7 +55,7 @@ internal sealed class BackupTarget : IDisposable
     {
         _ when location.StartsWith(BucketStore.Scheme, StringComparison.Ordinal) => BucketStore.Connect(location, variables, time),
         _ when string.IsNullOrWhiteSpace(location) || location.Contains("://", StringComparison.Ordinal) =>
-            throw new BackupException($"A target is a folder or {BucketStore.Scheme}BUCKET/PREFIX. Put the service's URL in AWS_ENDPOINT_URL."),
+            throw new BackupException($"A target is a folder or {BucketStore.Scheme}BUCKET/PREFIX. A URL belongs in AWS_ENDPOINT_URL."),
         _ => new FolderStore(location),
     };
 
@@ -91,7 +91,8 @@ internal sealed class BackupTarget : IDisposable
     }
 
     /// <summary>Lists the numbers of the finished backups, the oldest first.</summary>
-    public Task<List<long>> ListBackupsAsync(CancellationToken cancellationToken) => ListNumbersAsync(TargetNames.Backups, cancellationToken);
+    public Task<List<long>> ListBackupsAsync(CancellationToken cancellationToken) =>
+        ListNumbersAsync(TargetNames.Backups, cancellationToken);
 
     public async Task<StoredBackup> ReadBackupAsync(long number, CancellationToken cancellationToken)
     {

@@ -44,7 +44,7 @@ internal sealed class BucketConnection(HttpMessageHandler network, S3Signer sign
 
     private volatile bool _hasAnswered;
 
-    /// <summary>Sends a request. <paramref name="read"/> gets a function that renews the timeout, and returns the token for a read.</summary>
+    /// <summary>Sends a request. <paramref name="read"/> gets a function that renews the timeout, and returns its token.</summary>
     /// <exception cref="BucketRefusedException">The service has refused.</exception>
     /// <exception cref="IOException">The service cannot be reached.</exception>
     public async Task<T> SendAsync<T>(

@@ -10,7 +10,7 @@ using static Walrus.Hosting.Backups.Targets.BucketConnection;
 
 namespace Walrus.Hosting.Backups.Targets;
 
-/// <summary>A target in a bucket of any S3 service. Only <see cref="DeleteAsync"/> needs more than the rights to list, get and put.</summary>
+/// <summary>A target in a bucket of any S3 service. Only <see cref="DeleteAsync"/> needs more than to list, get and put.</summary>
 internal sealed class BucketStore(BucketConnection connection, string bucket, string root) : ITargetStore
 {
     public const string Scheme = "s3://";
@@ -69,8 +69,8 @@ internal sealed class BucketStore(BucketConnection connection, string bucket, st
         {
             try
             {
-                return await connection.SendAsync(
-                    new BucketRequest(HttpMethod.Get, root + name), (answer, renew) => ReadBodyAsync(answer, renew, read), cancellationToken);
+                BucketRequest request = new(HttpMethod.Get, root + name);
+                return await connection.SendAsync(request, (answer, renew) => ReadBodyAsync(answer, renew, read), cancellationToken);
             }
             catch (BucketRefusedException refusal) when (refusal.Code == "NoSuchKey")
             {

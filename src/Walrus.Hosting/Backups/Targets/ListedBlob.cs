@@ -5,7 +5,7 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Hosting.Backups.Targets;
 
-/// <summary>An entry in a backup's list of blobs. <c>Size</c> is the unencoded size that the ledger states, and serves progress reports.</summary>
+/// <summary>An entry in a backup's list of blobs. <c>Size</c> is the unencoded size that the ledger states.</summary>
 internal readonly record struct ListedBlob(BlobId Id, EncodingType Encoding, long Size)
 {
     private const int Bytes = Bytes32.Length + 1 + sizeof(long);

@@ -14,7 +14,7 @@ internal readonly record struct BlobCopy(string Hash, int Number)
     private string Name => Number == 0 ? Hash : $"{Hash}.{Number}";
 }
 
-/// <summary>The names of a target's files, as docs/spec/backups.md lists them. A file with any other name is ignored, and never deleted.</summary>
+/// <summary>The names of a target's files, as docs/spec/backups.md lists them. Other files are ignored, and never deleted.</summary>
 internal static partial class TargetNames
 {
     public const string Header = "walrus-backups";

@@ -1,15 +1,10 @@
 using Microsoft.AspNetCore.Http;
-using Walrus.Client.Reading;
 using Walrus.Client.S3;
-using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Metadata;
-using Walrus.Gateway.Aggregating;
-using Walrus.Gateway.Blobs;
-using Walrus.Grains.Ledger;
-using Walrus.Http;
 using Walrus.Ledger.Committees;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
+using Walrus.S3.Content;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Model;
 using Walrus.S3.Protocol.Requests;
@@ -18,11 +13,9 @@ namespace Walrus.S3.Protocol.Endpoints;
 
 /// <summary>The endpoints for <c>walrus backup --to</c>. They serve the blobs of every account, but only to the root key.</summary>
 internal sealed class BackupEndpoints(
-    CatalogDatabase catalog, BackupRuns runs, BackupMonitor monitor, LedgerReplica replica, BlobServices blobs)
+    CatalogDatabase catalog, BackupRuns runs, BackupMonitor monitor, LedgerReplica replica, CertifiedBlobs blobs)
 {
-    private const int BlobsPerPage = 1000, MaxNamedObjects = 1000, MaxTargetLength = 64;
-
-    private readonly Aggregator _aggregator = blobs.Aggregator.WithoutSizeLimit();
+    private const int MaxNamedObjects = 1000, MaxTargetLength = 64;
 
     public (string Name, Func<S3Request, Task> Run)? Find(string method, string[] path) => (method, path) switch
     {
@@ -72,46 +65,12 @@ internal sealed class BackupEndpoints(
     private async Task ListAsync(S3Request request)
     {
         BlobId? after = request.Parameter("after") is { } text ? ParseBlob(text) : null;
-        await replica.RequireKnownBlocksAsync(request.Aborted);
-        S3CertifiedBody[] page = replica.Read(machine => machine.CertifiedBlobs(after, BlobsPerPage)
-            .Select(blob => new S3CertifiedBody(blob, machine.EncodingOf(blob), long.CreateSaturating(machine.FindSize(blob) ?? 0)))
-            .ToArray());
+        S3CertifiedBody[] page = await blobs.ListAsync(after, request.Aborted);
         await request.Response.WriteAsJsonAsync(page, S3Json.Default.S3CertifiedBodyArray);
     }
 
-    /// <summary>Sends a blob. Its errors tell a blob that is gone or unreadable from a server that cannot read any blob just now.</summary>
-    private async Task ReadAsync(S3Request request, BlobId blob)
-    {
-        Aggregator aggregator = IsSet(request, "verified") ? _aggregator : _aggregator.WithoutVerification();
-        try
-        {
-            VerifiedBlobMetadata metadata = await aggregator.FindAsync(blob, request.Aborted);
-            request.Response.ContentLength = metadata.UnencodedLength;
-            if (metadata.UnencodedLength == 0)
-                return;
-
-            // The backup computes the id itself, so this reads a range, which gets no check of the encoding.
-            ByteRange whole = new(0, metadata.UnencodedLength);
-            await using BlobRead read = await aggregator.OpenAsync(metadata, whole, ConsistencyCheck.Default, request.Aborted);
-            await read.CopyToAsync(request.Response.Body, request.Aborted);
-        }
-        catch (RefusalException refusal) when (refusal.StatusCode == StatusCodes.Status404NotFound)
-        {
-            throw S3Exception.NoSuchKey(blob.ToString());
-        }
-        catch (RefusalException refusal) when (refusal.StatusCode == StatusCodes.Status451UnavailableForLegalReasons)
-        {
-            throw new S3Exception(refusal.StatusCode, S3RunBody.Blocked, "The blob is blocked.");
-        }
-        catch (BlobUnavailableException exception)
-        {
-            throw new S3Exception(StatusCodes.Status503ServiceUnavailable, S3RunBody.Unreadable, exception.Message);
-        }
-        catch (InconsistentBlobException exception)
-        {
-            throw new S3Exception(StatusCodes.Status409Conflict, S3RunBody.Inconsistent, exception.Message);
-        }
-    }
+    private Task ReadAsync(S3Request request, BlobId blob) => blobs.CopyAsync(
+        blob, IsSet(request, "verified"), length => request.Response.ContentLength = length, request.Response.Body, request.Aborted);
 
     private async Task ListUsersAsync(S3Request request)
     {
@@ -129,8 +88,8 @@ internal sealed class BackupEndpoints(
                 foreach (AuditEntry entry in page.Entries)
                 {
                     IEnumerable<BlobLocation> places = entry.AllExtents.Select(static extent => extent.Location).OfType<BlobLocation>();
-                    if (places.FirstOrDefault(place => wanted.Contains(place.Blob)) is { } found)
-                        yield return new(bucket.Name, entry.Key, entry.Upload, false, $"{found.Blob}", "it is not backed up", entry.Version);
+                    if (places.FirstOrDefault(place => wanted.Contains(place.Blob))?.Blob.ToString() is { } blob)
+                        yield return new(bucket.Name, entry.Key, entry.Upload, IsLost: false, blob, "it is not backed up", entry.Version);
                 }
             }
         }
