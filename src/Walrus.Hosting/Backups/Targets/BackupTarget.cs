@@ -165,7 +165,10 @@ internal sealed class BackupTarget : IDisposable
 
     /// <summary>Lists the copies, or the marks of damaged copies, whose names have a prefix.</summary>
     public IAsyncEnumerable<BlobCopy> ListCopiesAsync(string prefix, CancellationToken cancellationToken) =>
-        Store.ListAsync(prefix, cancellationToken).Select(TargetNames.FindCopy).OfType<BlobCopy>();
+        from name in Store.ListAsync(prefix, cancellationToken)
+        let copy = TargetNames.FindCopy(name)
+        where copy is not null
+        select copy.Value;
 
     /// <summary>Encrypts and adds a file. Returns false if the name is taken.</summary>
     public Task<bool> AddAsync(string name, IBlobSource content, CancellationToken cancellationToken) =>
