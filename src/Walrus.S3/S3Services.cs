@@ -70,6 +70,7 @@ internal static class S3Services
         services.AddSingleton<BlobAccount>();
         services.AddSingleton<BlobNetwork>();
         services.AddSingleton<BlobSizes>();
+        services.AddSingleton<CertifiedBlobs>();
         services.AddSingleton<ColumnStores>();
         services.AddSingleton<WorkingDisks>();
         services.AddSingleton<SpareSpace>();
@@ -121,6 +122,7 @@ internal static class S3Services
         services.AddSingleton<ErasedSnapshots>();
         services.AddSingleton<CatalogFence>();
         services.AddSingleton<BackupHolds>();
+        services.AddSingleton<BackupRuns>();
         services.AddSingleton<HoldRecovery>();
     }
 
@@ -150,6 +152,7 @@ internal static class S3Services
     {
         services.AddSingleton<S3Metrics>();
         services.AddSingleton<S3Health>();
+        services.AddSingleton<BackupMonitor>();
         services.AddOutlook<S3Outlook>();
         services.AddOutlook<BucketMonitor>();
         services.AddOutlook<KeyMonitor>();
@@ -218,6 +221,7 @@ internal static class S3Services
         services.AddSingleton<NotificationEndpoints>();
         services.AddSingleton<KeyEndpoints>();
         services.AddSingleton<ManagementEndpoints>();
+        services.AddSingleton<BackupEndpoints>();
         services.AddSingleton<StatusEndpoint>();
         services.AddSingleton<WebsiteEndpoint>();
         services.AddSingleton<MinioProbes>();
