@@ -1,5 +1,6 @@
 using Walrus.Hosting.Backups.Targets;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Stores;
 
 namespace Walrus.Hosting.Backups.Runs;
 
@@ -8,10 +9,12 @@ internal sealed class TargetSession(ServerOptions options, RunningS3 server, Tim
 {
     private HeldRun? _hold;
     private BackupTarget? _target;
+    private RestoreNote? _restore;
 
     /// <param name="takesOver">Whether to end an earlier run to this target, which has usually been killed.</param>
     public async Task BeginAsync(TargetAccess access, bool takesOver, bool mayCreate, CancellationToken cancellationToken)
     {
+        _restore = await ReadRestoreAsync(cancellationToken);
         _hold = await HeldRun.BeginAsync(server.Client, access.Place, takesOver, time, progress, cancellationToken);
         _target = await _hold.GuardAsync(
             stop => access.OpenForAsync(server.Client, _hold.Body, options.DataFolder, mayCreate, stop), cancellationToken);
@@ -19,7 +22,11 @@ internal sealed class TargetSession(ServerOptions options, RunningS3 server, Tim
 
     public async Task<RunResult> BackUpAsync(string? clusterSecret, CancellationToken cancellationToken)
     {
-        BackupRun run = new(options, server.Client, _hold!, _target!, time, progress) { ClusterSecret = clusterSecret };
+        BackupRun run = new(options, server.Client, _hold!, _target!, time, progress)
+        {
+            ClusterSecret = clusterSecret,
+            GivenUp = _restore?.Refill is { } refill ? refill.Lost.Concat(refill.Deleted).ToHashSet() : [],
+        };
         RunResult result = await _hold!.GuardAsync(run.RunAsync, cancellationToken);
         progress.Pause();
         return result;
@@ -28,6 +35,14 @@ internal sealed class TargetSession(ServerOptions options, RunningS3 server, Tim
     /// <summary>Returns null, and says why, if this server may not prune.</summary>
     public async Task<PruningResult?> PruneAsync(TimeSpan keep, CancellationToken cancellationToken)
     {
+        if (_restore is { ReplacesOriginal: false })
+        {
+            progress.Warn(
+                "Nothing was pruned, because this server was restored and may be a drill. If it replaces the old one, run this command "
+                + "once with --take-over.");
+            return null;
+        }
+
         // No blob needs the hold any longer. It remains, so that no other run of this server begins unnoticed.
         Pruning pruning = new(_target!, progress) { RequireTurnAsync = stop => _hold!.RenewAsync(lastRow: 0, stop) };
         PruningResult result = await _hold!.GuardAsync(
@@ -47,5 +62,17 @@ internal sealed class TargetSession(ServerOptions options, RunningS3 server, Tim
         await (_hold?.DisposeAsync() ?? ValueTask.CompletedTask);
         await progress.DisposeAsync();
         server.Dispose();
+    }
+
+    /// <summary>Returns the note of the ledger's last restore, if any, in which it first records <c>--take-over</c>.</summary>
+    private async Task<RestoreNote?> ReadRestoreAsync(CancellationToken cancellationToken)
+    {
+        if (LedgerStore.Of(options) is not { } store || await store.FindNoteAsync(cancellationToken) is not { } note)
+            return null;
+        if (note.Refill is { IsFinished: false } refill)
+            throw new BackupException($"The server is still being restored, and has {refill.Describe()}. Try again afterwards.");
+        if (options.TakesOver && !note.ReplacesOriginal)
+            await store.SaveNoteAsync(note = note with { ReplacesOriginal = true }, cancellationToken);
+        return note;
     }
 }

@@ -10,6 +10,7 @@ using Walrus.Ledger.Subsidies;
 using Walrus.Node.Challenges;
 using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Storage.Journals;
 using Walrus.Testing;
@@ -54,7 +55,7 @@ public sealed class EarlyClockTests
         };
         ChallengeMember member = new(
             wrong, network.Ledger, services.GetRequiredService<AccountSubmitters>(), answers: null!, comparison: null!,
-            services.GetRequiredService<NetworkClock>(), NullLogger<ChallengeMember>.Instance);
+            services.GetRequiredService<NetworkClock>(), new RestoreHold(), NullLogger<ChallengeMember>.Instance);
         member.Wake();
         int attempts = await CountAttemptsAsync(network, wrong.Account.Address);
         wrong.Stopped = true;

@@ -7,6 +7,7 @@ using Walrus.Node.Challenges;
 using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Nodes;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.Ordering;
 using Walrus.Testing;
@@ -63,7 +64,8 @@ public sealed class ChallengeMemberTests : IAsyncLifetime
         SilentOrderer orderer = new();
         AccountSubmitters submitters = new(new ProcessAccount(Node.Account), orderer, _network.Ledger, clock);
         ChallengeMember member = new(
-            Node, _network.Ledger, submitters, answers: null!, comparison: null!, clock, NullLogger<ChallengeMember>.Instance);
+            Node, _network.Ledger, submitters, answers: null!, comparison: null!, clock, new RestoreHold(),
+            NullLogger<ChallengeMember>.Instance);
         using CancellationTokenSource limit = new();
         Task<bool> limited = member.SettleAsync(limit.Token), patient = member.SettleAsync();
         await orderer.Called.Task.WaitAsync(Test);

@@ -9,6 +9,7 @@ using Walrus.Hosting.Backups.Targets;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Scenario.Tests.Server.Serving;
+using Walrus.Support.Stores;
 
 namespace Walrus.Scenario.Tests.Server.Backups.Restoring;
 

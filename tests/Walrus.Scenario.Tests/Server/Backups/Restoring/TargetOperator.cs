@@ -38,6 +38,9 @@ internal sealed record TargetOperator(string Target, string KeyFile)
         return run;
     }
 
+    public Task<CommandRun> TryPruneAsync(params string[] options) =>
+        InvokeAsync(["backup", "prune", "--in", Target, BackupKey.Option, KeyFile, "--keep", "1h", .. options]);
+
     public Task<CommandRun> TryRestoreAsync(params string[] options) =>
         InvokeAsync(["restore", "--from", Target, BackupKey.Option, KeyFile, .. options]);
 

@@ -54,6 +54,7 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
                 Meanwhile = async server =>
                 {
                     await AssertWaitsAsync(server, new S3Probe(machine.Site.Folder.Root) { Clock = later });
+                    (await (machine.Commands with { Target = unplugged }).TryPruneAsync(machine.Options)).WasRefused("still being restored");
                     TargetOperator.Interrupt(server);
                 },
             };
@@ -104,6 +105,18 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
         await (machine.Commands with { Target = lost.Target }).RestoreAsync(machine.Options);
         await machine.Site.RestartAsync();
         await lost.VerifyAsync(machine.Gateway, machine.Site.Root);
+    }
+
+    [Fact]
+    public async Task A_restored_server_prunes_nothing_until_its_operator_says_that_it_replaces_the_old_one()
+    {
+        await using BlankMachine machine = new(lost, disks: 1);
+        await machine.Commands.RestoreAsync(machine.Options);
+        await machine.Site.RestartAsync();
+
+        (await machine.Commands.TryPruneAsync(machine.Options)).WasRefused("may be a drill");
+        Assert.Equal(0, (await machine.Commands.TryPruneAsync([.. machine.Options, "--take-over"])).ExitCode);
+        Assert.Equal(0, (await machine.Commands.TryPruneAsync(machine.Options)).ExitCode);
     }
 
     [Fact]
