@@ -46,6 +46,7 @@ public enum Tool
     Helm,
     Kubernetes,
     Litestream,
+    Minio,
     Nginx,
     Node,
     OpenIdProvider,

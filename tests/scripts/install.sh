@@ -41,7 +41,7 @@ packages_of() {
     Xfs) echo /usr/sbin/mkfs.xfs=xfsprogs /usr/sbin/losetup=mount ;;
     Tcpdump) echo /usr/bin/tcpdump=tcpdump ;;
     Anvil | Aspire | Aspire17 | Azurite | Datasets | Frameworks | Hardhat | Helm | Kubernetes | Node | OpenIdProvider | Root) ;;
-    TypeScript | Vite) ;;
+    Minio | TypeScript | Vite) ;;
     *) fail "tests/scripts/install.sh does not know the tool $1." ;;
   esac
 }
@@ -72,6 +72,7 @@ fetch() {
       from_conda_forge s3-python python minio 's3fs>=2025' boto3
       ;;
     Litestream) from_conda_forge litestream litestream 'litestream>=0.5.10' ;;
+    Minio) from_conda_forge minio mc minio-server minio-client ;;
     NetlifyRedirector) from_npm netlify netlify-redirector@0.5.0 ;;
     # The tests that push the image have no route out, and its first build downloads the compiler.
     Registry) dotnet restore src/Walrus.Server/Image/Precompile.proj --use-current-runtime ;;
