@@ -24,7 +24,7 @@ internal sealed class RecoveryStatus(
             LosesData = true,
             Consequence = "If the data folder is lost, so is everything that is stored here.",
             Remedy = "Take a backup. Separate disks keep the keys too, unless too many have failed or --keys-on-disks is false.",
-            Command = "walrus backup FILE --data DIR",
+            Command = "walrus backup --to TARGET --encryption-key-file FILE --data DIR",
         };
 
     private BackupRecord? LastBackup => BackupRecord.Find(options.DataFolder!);

@@ -189,7 +189,7 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
         if (status.Processes.Any(static process => process.Recovery?.State == RecoveryBody.NeedsBackup))
         {
             yield return "The data folder is on the same disk as all objects, so the server cannot be rebuilt if that disk fails. "
-                + $"Run `walrus backup FILE{options.Served!.DataOption}` regularly.";
+                + $"Run `walrus backup --to TARGET --encryption-key-file FILE{options.Served!.DataOption}` regularly.";
         }
     }
 
