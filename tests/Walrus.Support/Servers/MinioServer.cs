@@ -48,5 +48,6 @@ internal sealed class MinioServer(TemporaryFolder folder, Process process, int p
         folder.Dispose();
     }
 
-    private static string Find(string program) => Repository.Find($"artifacts/minio/bin/{program}");
+    private static string Find(string program) =>
+        ServerProcess.Find(program, "MinIO", [Path.Combine(Repository.Root, "artifacts", "minio", "bin")]);
 }

@@ -82,10 +82,13 @@ public sealed class BackupProgramTests(ITestOutputHelper output) : IAsyncDisposa
             await _site.PutManyAsync("photo", 8);
             await PassHoursAsync(2);
             await using ServerProcessHandle run = ServerProcessHandle.Begin([.. _site.BackupArguments, "--keep", "1h"]);
-            int changes = random.Next(1, 60);
+
+            // Each second kill waits for the pruning, which alone deletes files that have been finished.
+            bool hitsPruning = round % 2 == 1;
+            int changes = random.Next(1, hitsPruning ? 12 : 25);
             using FileSystemWatcher watcher = new(_site.Place) { IncludeSubdirectories = true, EnableRaisingEvents = true };
-            watcher.Created += (_, _) => Interlocked.Decrement(ref changes);
-            watcher.Deleted += (_, _) => Interlocked.Decrement(ref changes);
+            watcher.Created += (_, _) => Interlocked.Add(ref changes, hitsPruning ? 0 : -1);
+            watcher.Deleted += (_, file) => Interlocked.Add(ref changes, file.Name!.StartsWith('.') ? 0 : -1);
             SpinWait.SpinUntil(() => Volatile.Read(ref changes) <= 0 || run.HasExited, TimeSpan.FromMinutes(2));
             await run.KillAsync();
 
