@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Data.Sqlite;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Backups.Targets;
@@ -161,6 +162,7 @@ internal sealed class BlobIndex : IDisposable
         return rows;
     });
 
+    [SuppressMessage("Security", "CA2100", Justification = "Every statement is a text of this class, and values are parameters.")]
     private T Use<T>(string sql, object[] values, Func<SqliteCommand, T> run)
     {
         lock (_lock)

@@ -76,6 +76,11 @@ internal sealed class BucketStore(BucketConnection connection, string bucket, st
             {
                 return null;
             }
+            catch (IOException ex) when (ex.InnerException is BucketRefusedException && TargetNames.FindCopy(name) is not null)
+            {
+                // An outage must not make anybody give a blob up, so only the operator may decide that this one is lost.
+                throw new IOException($"{ex.Message} If only {root}{name} fails, delete it, and it counts as missing.", ex);
+            }
         });
 
     // The parts of a killed upload are invisible, and only a lifecycle rule or a key that may abort uploads can remove them.
