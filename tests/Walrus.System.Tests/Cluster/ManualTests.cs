@@ -64,7 +64,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         shell.Paste(ManualPage.Commands("reference/server.md", "Install", "PostgreSQL", "Azure"));
         shell.Paste($"systemctl() {{ if [ $1 = stop ]; then kill %1; wait; else Walrus.Server --dev false --data data &\n{Healthy}fi }}\n");
         shell.Paste("systemctl stop walrus\nsystemctl start walrus\n");
-        shell.Paste(ManualPage.Commands("run/backup.md", "Back up"));
+        shell.Paste(ManualPage.Commands("run/backup.md", "Archives without the files"));
         // The restore discards blobs that were stored after the backup.
         shell.Paste("echo later > later.txt; curl -fsS -T later.txt http://127.0.0.1:31415/v1/blobs\n");
         shell.Paste(ManualPage.Commands("run/backup.md", "Restore"));
