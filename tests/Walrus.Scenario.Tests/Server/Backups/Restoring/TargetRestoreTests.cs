@@ -7,7 +7,6 @@ using Walrus.Hosting.Files;
 using Walrus.Network.Support.Server;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Operations.Time;
-using Walrus.Runtime.Replication.Replica;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Scenario.Tests.Server.Recovery;
 
@@ -54,7 +53,8 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
                 Meanwhile = async server =>
                 {
                     await AssertWaitsAsync(server, new S3Probe(machine.Site.Folder.Root) { Clock = later });
-                    (await (machine.Commands with { Target = unplugged }).TryPruneAsync(machine.Options)).WasRefused("still being restored");
+                    TargetOperator plugged = machine.Commands with { Target = unplugged };
+                    (await plugged.TryPruneAsync(machine.Options)).WasRefused("still being restored");
                     TargetOperator.Interrupt(server);
                 },
             };
