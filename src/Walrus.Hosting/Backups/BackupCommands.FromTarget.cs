@@ -100,7 +100,7 @@ internal sealed partial class BackupCommands
         Print(parsed, summary,
         [
             ("backup", $"{summary.Backup}"),
-            ("restored", HumanText.Count(summary.Blobs, "blob")),
+            ("blobs", $"{HumanText.Number(summary.Blobs)} restored"),
             .. summary.Deleted.Select(static blob => ("absent", $"{blob}, which was deleted or blocked while the backup ran")),
             .. summary.Lost.Select(static blob => ("lost", $"{blob}")),
             .. summary.SetAside.Select(static place => ("moved aside", place)),
