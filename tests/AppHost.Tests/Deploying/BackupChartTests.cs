@@ -1,5 +1,6 @@
 using Aspire.Hosting;
 using k8s.Models;
+using Walrus.AppHost.Deploying;
 
 namespace Walrus.AppHost.Tests.Deploying;
 
