@@ -3,6 +3,17 @@ namespace Walrus.Client.Health;
 // The problems of the copies from which a lost data folder or database is rebuilt.
 internal static partial class Problems
 {
+    public static readonly ProblemKind BackupOverdue = new("backup_overdue", Risk.WeakensProtection)
+    {
+        Title = new("A backup is overdue", "A backup was overdue"),
+        Cause = "The last complete [backup](../run/backup.md#watch-it) is older than 26 hours, and than one and a half times the longest "
+            + "recent gap between backups.",
+        Remedy = "Run `walrus backup --to` as usual, and fix what it reports. If you have stopped for good, run `walrus backup forget`.",
+        Manual = "run/backup.md#watch-it",
+        Reporter = "S3",
+        HasPublicReason = true,
+    };
+
     public static readonly ProblemKind DatabaseWentBack = new("database_went_back", Risk.LosesData)
     {
         Title = new("The cluster's database has gone back in time", "The cluster's database had gone back in time"),
@@ -25,6 +36,14 @@ internal static partial class Problems
         Remedy = "Store again what was written between the times in the details, and delete again what was deleted then.",
         Manual = "run/recovery.md#recover-a-cluster",
         IsEvent = true,
+    };
+
+    public static readonly ProblemKind Restoring = new("restoring", Risk.FailsRequests)
+    {
+        Title = new("The files are coming back from a backup", "The files were coming back from a backup"),
+        Cause = "`walrus restore --from` has not brought every blob back yet. Reads of the others get 503, and the epoch stands still.",
+        Remedy = "Wait, and keep the backup's target connected. If the details name an obstacle, remove it.",
+        Manual = "run/backup.md#restore-from-a-target",
     };
 
     public static readonly ProblemKind RecoveryBehind = new("recovery_behind", Risk.WeakensProtection)

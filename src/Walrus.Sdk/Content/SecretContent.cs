@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Walrus.Client.Collections;
+using Walrus.Client.Encryption;
 using Walrus.Core.Encoding;
 
 namespace Walrus.Sdk;

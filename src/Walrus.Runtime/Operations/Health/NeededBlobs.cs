@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
@@ -23,8 +24,11 @@ internal interface IUnneededBlobs
 /// <param name="s3">Null if this process does not run S3.</param>
 internal sealed class NeededBlobs(IUnneededBlobs? s3 = null)
 {
+    /// <summary>The blobs that a restored ledger lists, although they were deleted or blocked before the backup could copy them.</summary>
+    public FrozenSet<BlobId> DeletedDuringBackup { get; set; } = [];
+
     public async Task<bool> IncludeAsync(BlobId blob, CancellationToken cancellationToken) =>
-        s3 is null || !await s3.ContainAsync(blob, cancellationToken);
+        !DeletedDuringBackup.Contains(blob) && (s3 is null || !await s3.ContainAsync(blob, cancellationToken));
 
     /// <summary>Returns the encoding of the needed blobs that survive the fewest lost shards. This takes constant time.</summary>
     public EncodingType WeakestEncoding(LedgerMachine machine) =>
