@@ -10,4 +10,5 @@ namespace Walrus.Client.Storing;
 /// <param name="EndEpoch">The blob expires when this epoch begins.</param>
 /// <param name="Cost">The amount that the gateway paid, in FROST.</param>
 /// <param name="Answer">The gateway's complete JSON response.</param>
-internal sealed record StoreReceipt(BlobId BlobId, ObjectId? Object, ObjectId? SharedObject, Epoch EndEpoch, ulong Cost, JsonElement Answer);
+internal sealed record StoreReceipt(
+    BlobId BlobId, ObjectId? Object, ObjectId? SharedObject, Epoch EndEpoch, ulong Cost, JsonElement Answer);

@@ -27,7 +27,8 @@ internal sealed record StoredFile(BlobView Blob, ulong Position, DateTimeOffset?
 internal sealed record StoredPage(IReadOnlyList<StoredFile> Files, ulong? Next);
 
 /// <summary>Lists blobs, newest first, and searches them by their names and by the names of their files.</summary>
-internal sealed class StoredFiles(LedgerReplica replica, LedgerBook book, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts)
+internal sealed class StoredFiles(
+    LedgerReplica replica, LedgerBook book, ReadingCommittees committees, BlobReader reader, QuiltFiles quilts)
 {
     private const int MaxRemembered = 2000;
     private const int ChunkSize = 200;

@@ -1,6 +1,7 @@
 using Walrus.Dashboard.Watching;
 using Walrus.Ledger.Events;
 using Walrus.Runtime.Operations.History;
+using Walrus.Runtime.Replication.History;
 
 namespace Walrus.Dashboard.Stories;
 
@@ -10,7 +11,7 @@ internal static class OldEpochs
     // A story also looks at the epochs around it, to say why a node left and when it lost its shards.
     private const uint Reach = 3;
 
-    /// <exception cref="Walrus.Runtime.Replication.History.EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
+    /// <exception cref="EventsUnreadableException">The event log is damaged, or its device has failed.</exception>
     public static async Task<EpochHistory> ReadAsync(EpochArchive archive, uint epoch, CancellationToken cancellationToken)
     {
         HistoryWriter writer = new();

@@ -28,7 +28,8 @@ internal sealed partial record NodeVoted(Epoch Epoch, ObjectId ProposalId, Objec
 /// <param name="Principal">The position's principal in FROST.</param>
 /// <param name="Support">Whether the vote is in favor.</param>
 [Event(113)]
-internal sealed partial record HolderVoted(Epoch Epoch, ObjectId ProposalId, ObjectId PositionId, ulong Principal, bool Support) : EventBody;
+internal sealed partial record HolderVoted(Epoch Epoch, ObjectId ProposalId, ObjectId PositionId, ulong Principal, bool Support)
+    : EventBody;
 
 /// <summary>The votes on a proposal were counted.</summary>
 /// <param name="Epoch">The epoch that began.</param>

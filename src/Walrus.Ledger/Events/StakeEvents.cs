@@ -18,7 +18,8 @@ internal sealed partial record WalStaked(Epoch Epoch, ObjectId Node, ObjectId Ob
 /// <param name="Principal">The amount in FROST.</param>
 /// <param name="Leaves">The first epoch in which the stake is no longer active.</param>
 [Event(89)]
-internal sealed partial record WithdrawalRequested(Epoch Epoch, ObjectId Node, ObjectId ObjectId, ulong Principal, Epoch Leaves) : EventBody;
+internal sealed partial record WithdrawalRequested(Epoch Epoch, ObjectId Node, ObjectId ObjectId, ulong Principal, Epoch Leaves)
+    : EventBody;
 
 /// <summary>A stake was paid out.</summary>
 /// <param name="Epoch">The epoch in which the event occurred.</param>

@@ -6,7 +6,7 @@ public sealed class PackageTests
     private static readonly Dictionary<string, ProjectFile> Projects = ProjectFile.All.ToDictionary(static project => project.Name);
 
     private static readonly ProjectFile[] Packages =
-        [.. ProjectFile.All.Where(static project => project.Xml.Descendants("IsPackable").Any(static packable => packable.Value == "true"))];
+        [.. ProjectFile.All.Where(static project => project.Xml.Descendants("IsPackable").Any(static flag => flag.Value == "true"))];
 
     [Fact]
     public void Seven_projects_are_packages() => Assert.Equal(

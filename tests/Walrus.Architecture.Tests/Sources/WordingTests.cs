@@ -17,8 +17,8 @@ public sealed partial class WordingTests
 
     private static readonly string[] SessionMakers =
     [
-        "src/Walrus.Storage.Postgres/PostgresSource.cs", "src/Walrus.Storage.Postgres/PostgresSignIn.cs",
-        "src/Walrus.Storage.Postgres/Failover/HostProbe.cs",
+        "src/Walrus.Storage/Postgres/PostgresSource.cs", "src/Walrus.Storage/Postgres/PostgresSignIn.cs",
+        "src/Walrus.Storage/Postgres/Failover/HostProbe.cs",
     ];
 
     private static IEnumerable<string> Sources => Repository.ProductSources.Concat(Repository.TestSources);

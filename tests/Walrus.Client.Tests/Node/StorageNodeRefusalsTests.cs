@@ -32,7 +32,8 @@ public sealed class StorageNodeRefusalsTests : ApiFixture
     [InlineData("GET", "confirmation/permanent", StorageNodeReason.NotRegistered, 400, "FAILED_PRECONDITION", "NOT_REGISTERED")]
     [InlineData("GET", "confirmation/permanent", StorageNodeReason.MissingSlivers, 400, "FAILED_PRECONDITION", "MISSING_SLIVERS")]
     [InlineData("GET", "metadata", StorageNodeReason.Unavailable, 503, "UNAVAILABLE", "UNAVAILABLE")]
-    internal async Task Errors_use_JSON_envelopes(string method, string route, StorageNodeReason reason, int code, string status, string name)
+    internal async Task Errors_use_JSON_envelopes(
+        string method, string route, StorageNodeReason reason, int code, string status, string name)
     {
         Node.Failure = new StorageNodeRefusalException(reason, "why") { Metadata = Details };
         string path = $"/v1/blobs/{Blob}/{route}";

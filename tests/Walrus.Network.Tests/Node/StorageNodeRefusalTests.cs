@@ -21,7 +21,8 @@ public sealed class StorageNodeRefusalTests(NodeFixture fixture)
     private const string Failed = "FAILED_PRECONDITION";
     private static readonly BlobId First = new(new byte[32]);
 
-    public static IEnumerable<TheoryDataRow> Reasons => Enum.GetValues<StorageNodeReason>().Select(static value => new TheoryDataRow(value));
+    public static IEnumerable<TheoryDataRow> Reasons =>
+        Enum.GetValues<StorageNodeReason>().Select(static value => new TheoryDataRow(value));
 
     private BlobId Old => fixture.Old.Id;
 

@@ -6,7 +6,8 @@ namespace Walrus.Support.Stores;
 /// <param name="inner">The device that does the work.</param>
 /// <param name="next">Returns the fault to inject into an operation. It may be called from several threads.</param>
 /// <param name="time">The clock for <see cref="DeviceFaultKind.Slow"/>, or null for the system clock.</param>
-internal sealed class FaultyDevice(IStorageDevice inner, Func<DeviceOperation, DeviceFault> next, TimeProvider? time = null) : IStorageDevice
+internal sealed class FaultyDevice(IStorageDevice inner, Func<DeviceOperation, DeviceFault> next, TimeProvider? time = null)
+    : IStorageDevice
 {
     /// <inheritdoc/>
     public string Location => inner.Location;

@@ -348,7 +348,8 @@ public abstract class SliverStoreConformance : IAsyncLifetime
         }
     }
 
-    private protected static ReadOnlyMemory<byte> TextOf(SliverKey key) => Bytes.Of($"{key.Blob.Bytes.ToArray()[0]}/{key.Shard}/{key.Axis}");
+    private protected static ReadOnlyMemory<byte> TextOf(SliverKey key) =>
+        Bytes.Of($"{key.Blob.Bytes.ToArray()[0]}/{key.Shard}/{key.Axis}");
 
     private static byte[] PayloadOf(SliverKey key) => Bytes.Random(key.GetHashCode() & 0xFFFF, 1 + key.Shard.Value * 997);
 

@@ -9,6 +9,7 @@ using Walrus.Dashboard.Pages;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Replication.History;
 
 namespace Walrus.Network.Tests.Dashboard.Pages;
 
@@ -131,7 +132,7 @@ public sealed class LedgerPageTests(LiveNetwork live) : PageContext(live)
     private async Task<Block> FindAsync<TCommand>() where TCommand : Command
     {
         Walrus.Runtime.Replication.History.LedgerArchive archive =
-            (Walrus.Runtime.Replication.History.LedgerArchive)Live.Network.Services(0).GetService(typeof(Walrus.Runtime.Replication.History.LedgerArchive))!;
+            (LedgerArchive)Live.Network.Services(0).GetService(typeof(LedgerArchive))!;
         for (ulong height = 1; ; height++)
         {
             Block block = await archive.FindAsync(height)

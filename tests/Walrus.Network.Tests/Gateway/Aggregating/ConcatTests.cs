@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Walrus.Ledger.Commands;
 using Walrus.Network.Support.Gateway;
+using Walrus.Network.Support.Gateway.Publishing;
 
 namespace Walrus.Network.Tests.Gateway.Aggregating;
 
@@ -19,7 +20,7 @@ public sealed class ConcatTests(GatewayFixture fixture)
     public async Task Blobs_and_objects_are_returned_in_query_order()
     {
         StoredBlob first = await fixture.Network.Client.StoreAsync(First), second = await fixture.Network.Client.StoreAsync(Second);
-        await new Walrus.Network.Support.Gateway.Publishing.TestPublisher(fixture.Network).SubmitAsync(new SetAttribute(second.Object!.Value, "content-type", "text/csv"));
+        await new TestPublisher(fixture.Network).SubmitAsync(new SetAttribute(second.Object!.Value, "content-type", "text/csv"));
         using HttpResponseMessage answer =
             await GetAsync($"ids= {second.Object} ,,{first.BlobId},{second.BlobId}&skip_consistency_check=true");
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);

@@ -13,7 +13,8 @@ public sealed class TokenKeyTests
 {
     private const string Claims = """{"jti":"1","exp":4000000000}""";
 
-    public static IEnumerable<TheoryDataRow> Algorithms => Enum.GetValues<TokenAlgorithm>().Select(static value => new TheoryDataRow(value));
+    public static IEnumerable<TheoryDataRow> Algorithms =>
+        Enum.GetValues<TokenAlgorithm>().Select(static value => new TheoryDataRow(value));
 
     [Theory, Scenario]
     [MemberData(nameof(Algorithms))]

@@ -1,5 +1,6 @@
 using System.Net;
 using Walrus.Client.Writing;
+using Walrus.Gateway.Publishing;
 using Walrus.Network.Support.Gateway;
 using Walrus.Network.Support.Gateway.Publishing;
 
@@ -31,7 +32,7 @@ public sealed class FullNetworkTests(GatewayFixture fixture)
             new(fixture.Network, static request => Task.FromResult(IsSliverOfFirst(request, 3) ? WatchedConnector.Unwritable() : null));
         byte[] bytes = GatewayFixture.Bytes(32, 9_000);
         StoredBlob stored = new(
-            Assert.IsType<Walrus.Gateway.Publishing.PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes)).Blob.BlobId, null, default);
+            Assert.IsType<PublishOutcome.NewlyCreated>(await publisher.StoreAsync(bytes)).Blob.BlobId, null, default);
         Assert.Equal(bytes, await fixture.Network.Client.ReadAsync(stored.BlobId));
     }
 

@@ -1,11 +1,12 @@
 using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
 using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Recovery;
 using Walrus.Network.Tests.Node.Support;
 
 namespace Walrus.Network.Tests.Node.Http;
 
-/// <summary>Tests the format of an attestation (HTTP API 7.6). <see cref="Walrus.Network.Tests.Node.Recovery.ProofJudgeTests"/> covers proof validation.</summary>
+/// <summary>Tests the format of an attestation (HTTP API 7.6). <see cref="ProofJudgeTests"/> covers proof validation.</summary>
 [Collection(NodeCollection.Name)]
 public sealed class InconsistencyRouteTests(NodeFixture fixture)
 {

@@ -1,11 +1,12 @@
 using System.Net.Http.Headers;
 using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Services;
 using Walrus.Network.Tests.Node.Support;
 
 namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>
-/// Tests when metadata is accepted and served (HTTP API 7.1). <see cref="Walrus.Network.Tests.Node.Services.MetadataGuardTests"/> covers its validation.
+/// Tests when metadata is accepted and served (HTTP API 7.1). <see cref="MetadataGuardTests"/> covers its validation.
 /// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class MetadataRouteTests(NodeFixture fixture)

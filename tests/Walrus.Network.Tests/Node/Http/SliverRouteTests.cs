@@ -3,12 +3,13 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Ledger.Commands;
 using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Services;
 using Walrus.Network.Tests.Node.Support;
 
 namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>
-/// Tests when slivers are accepted and served (HTTP API 7.2). <see cref="Walrus.Network.Tests.Node.Services.SliverGuardTests"/> covers their validation.
+/// Tests when slivers are accepted and served (HTTP API 7.2). <see cref="SliverGuardTests"/> covers their validation.
 /// </summary>
 [Collection(NodeCollection.Name)]
 public sealed class SliverRouteTests(NodeFixture fixture)

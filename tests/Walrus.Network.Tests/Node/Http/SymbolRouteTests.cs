@@ -2,12 +2,13 @@ using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Recovery;
 using Walrus.Network.Support.Node.Support;
+using Walrus.Network.Tests.Node.Recovery;
 using Walrus.Network.Tests.Node.Support;
 
 namespace Walrus.Network.Tests.Node.Http;
 
 /// <summary>
-/// Tests which symbols a node serves, and for which blobs (HTTP API 7.5). <see cref="Walrus.Network.Tests.Node.Recovery.SymbolLibraryTests"/> covers recovering
+/// Tests which symbols a node serves, and for which blobs (HTTP API 7.5). <see cref="SymbolLibraryTests"/> covers recovering
 /// slivers from them.
 /// </summary>
 [Collection(NodeCollection.Name)]

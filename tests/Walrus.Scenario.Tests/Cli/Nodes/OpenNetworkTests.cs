@@ -88,7 +88,8 @@ public sealed class OpenNetworkTests
         ExpiryGuard guard = services.GetRequiredService<ExpiryGuard>();
         guard.Limit = 1;
         await network.Client.StoreAsync(new byte[1], epochs: 1);
-        await services.GetRequiredService<ILedgerOrderer>().AdvanceClockAsync(TimeSpan.FromMilliseconds(network.LedgerGenesis.EpochDurationMs));
+        await services.GetRequiredService<ILedgerOrderer>().AdvanceClockAsync(
+            TimeSpan.FromMilliseconds(network.LedgerGenesis.EpochDurationMs));
         await Until("voting has ended", () => network.Ledger.Read(static machine => machine.NextCommittee is not null));
 
         EpochReport report = await services.GetRequiredService<IGrainFactory>().GetGrain<IEpochGrain>(1).WakeAsync();

@@ -3,6 +3,7 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Gateway.Evm;
 using Walrus.Network.Support.Gateway;
+using Walrus.Runtime.Http;
 
 namespace Walrus.Scenario.Tests.Gateway.Documents;
 
@@ -35,7 +36,7 @@ public sealed partial class DocumentedResponsesTests
         public KeeperQuoteBody Quote(long[] sizes, string? token, ulong? seconds) => new("0x1", "0x0", 1, 2, 3, "4", "5", 6);
 
         public KeeperOrderBody FindOrder(string id) =>
-            id == "0x1" ? new("awaitingUpload", [default(BlobId)], null) : throw Walrus.Runtime.Http.RefusalException.Malformed("not an id");
+            id == "0x1" ? new("awaitingUpload", [default(BlobId)], null) : throw RefusalException.Malformed("not an id");
 
         public KeeperEndowmentBody FindEndowment(ulong id) => new(1, null, "2", true, 1, false, "3", "2");
 

@@ -1,6 +1,7 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
 using Walrus.Network.Support.Gateway;
+using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Gateway.Payments;
@@ -44,7 +45,7 @@ public sealed class GatewayCrashTests
         await network.Cluster.StopSiloAsync(network.Cluster.Silos[0]);
 
         Walrus.Runtime.Replication.Replica.LedgerReplica elsewhere =
-            (Walrus.Runtime.Replication.Replica.LedgerReplica)network.Services(1).GetService(typeof(Walrus.Runtime.Replication.Replica.LedgerReplica))!;
+            (LedgerReplica)network.Services(1).GetService(typeof(LedgerReplica))!;
         await elsewhere.CatchUpAsync(TestContext.Current.CancellationToken);
         Assert.Equal(1000ul, elsewhere.Read(machine => machine.FindChannel(reader.Account.Address, gateway))?.SettledBytes);
     }

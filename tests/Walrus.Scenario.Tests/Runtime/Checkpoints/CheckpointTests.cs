@@ -26,7 +26,8 @@ public sealed class CheckpointTests
         StoredBlob lasting = await network.Client.StoreAsync(Content.Of(1, 2_000), epochs: 10, permanent: true);
         StoredBlob brief = await network.Client.StoreAsync(Content.Of(2, 2_000), epochs: 1, permanent: true);
         AvailabilityProver prover = network.Services(0).GetRequiredService<AvailabilityProver>();
-        AvailabilityVerifier verifier = new(network.LedgerGenesis.ComputeNetworkId(), CommitteeRoster.First(network.LedgerGenesis), Certificates);
+        AvailabilityVerifier verifier = new(
+            network.LedgerGenesis.ComputeNetworkId(), CommitteeRoster.First(network.LedgerGenesis), Certificates);
         AvailabilityProof early = await prover.ProveAsync(brief.BlobId, new Epoch(1));
         Assert.Equal(new Epoch(2), verifier.RequireCertified(early, brief.BlobId).Statement.CertifiedUntil);
 

@@ -9,6 +9,7 @@ using Walrus.Ledger.Epochs;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Consensus.Voters;
 using Walrus.Runtime.Consensus.Wire;
 using Walrus.Runtime.Contracts;
@@ -110,7 +111,7 @@ internal sealed class SimulatedOperator
     }
 
     /// <summary>
-    /// Sends one transaction at a time, like <see cref="Walrus.Runtime.Accounts.AccountSubmitter"/>. It resends the same bytes while the outcome is
+    /// Sends one transaction at a time, like <see cref="AccountSubmitter"/>. It resends the same bytes while the outcome is
     /// unknown, and signs the transaction again after a transient rejection.
     /// </summary>
     private sealed class Sender(Ed25519Account account, VirtualTime time)

@@ -23,7 +23,8 @@ public sealed class LyingNodeTests(Networks networks)
     [InlineData(NodeFaultKind.Lie, true, "full")]
     [InlineData(NodeFaultKind.BitRot, false, "full")]
     [InlineData(NodeFaultKind.Lie, false, "compact")]
-    internal async Task Objects_and_ranges_are_read_correctly_when_any_one_node_is_faulty(NodeFaultKind fault, bool isPublic, string encoding)
+    internal async Task Objects_and_ranges_are_read_correctly_when_any_one_node_is_faulty(
+        NodeFaultKind fault, bool isPublic, string encoding)
     {
         // The default in-process transport would read slivers directly, without a request.
         using SocketTransport transport = new();

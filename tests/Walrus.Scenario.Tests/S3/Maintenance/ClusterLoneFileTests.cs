@@ -72,5 +72,6 @@ public sealed class ClusterLoneFileTests(Networks networks)
     }
 
     private static Task<WalrusNetwork> StartAsync(string connection) => WalrusNetwork.StartAsync(
-        new() { Nodes = 4, Shards = 10, NodeCapacity = 4L << 30, S3Connection = connection, S3Settings = new() { InlinesLoneFiles = true } });
+        new() { Nodes = 4, Shards = 10, NodeCapacity = 4L << 30, S3Connection = connection, S3Settings = new(
+            ) { InlinesLoneFiles = true } });
 }

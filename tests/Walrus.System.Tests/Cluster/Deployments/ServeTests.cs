@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using Walrus.Support.Hosts;
+using Walrus.System.Tests.Cluster.Hosts;
 
 namespace Walrus.System.Tests.Cluster.Deployments;
 
@@ -113,7 +114,7 @@ public sealed class ServeTests : IAsyncLifetime
     {
         const string Warning = "The gateway on port 21415 takes uploads without a token";
         HostService server = _server.Start(
-            [.. Walrus.System.Tests.Cluster.Hosts.HostCluster.Server, "--bind", "0.0.0.0", "--open-gateway", "true", "--nodes", "1", "--shards", "4", .. Ports]);
+            [.. HostCluster.Server, "--bind", "0.0.0.0", "--open-gateway", "true", "--nodes", "1", "--shards", "4", .. Ports]);
         await server.WaitForLineAsync(static line => line == "ready");
 
         Assert.True(server.HasPrinted(Warning));
