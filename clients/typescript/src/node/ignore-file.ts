@@ -9,5 +9,8 @@ export async function readIgnoreFile(folder: string, name: string): Promise<stri
   if (!(await readdir(folder)).includes(name)) return undefined;
   const bytes = await readFile(join(folder, name));
   if (!isUtf8(bytes) || bytes.includes(0)) throw new Error(`${name} is not in UTF-8, so it could be misread. Save it as UTF-8.`);
-  return new TextDecoder().decode(bytes);
+  const text = new TextDecoder().decode(bytes);
+  const line = text.split('\n').findIndex((rule) => rule.includes('\ufeff')) + 1;
+  if (line > 0) throw new Error(`${name} has an invisible byte order mark in line ${line}. Type that line again.`);
+  return text;
 }
