@@ -1,8 +1,12 @@
 using System.Collections.Frozen;
 using Orleans.Serialization;
+using Walrus.Ledger.Founding;
 using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Challenges;
 using Walrus.Runtime.Checkpoints;
+using Walrus.Runtime.Http;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Following;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Postgres.Clusters;
@@ -23,10 +27,15 @@ internal sealed class ReleasedExceptionNames : ITypeConverter
         Name<LedgerRefusedException>("Grains.Ledger"),
         Name<LedgerSilentException>("Grains.Ledger"),
         Name<LedgerPastException>("Grains.Ledger"),
+        Name<LedgerForkedException>("Grains.Ledger"),
+        Name<WrongNetworkException>("Grains.Ledger"),
         Name<EventsNotKeptException>("Grains.Ledger"),
         Name<EventsUnreadableException>("Grains.Ledger"),
         Name<ReadsPausedException>("Grains.Challenges"),
         Name<ProofUnavailableException>("Grains.Checkpoints"),
+        Name<BlobNotPermanentException>("Grains.Checkpoints"),
+        Name<RefusalException>("Http", "Http"),
+        Name<KeyMissingException>("Client.Founding", "Ledger"),
         Name<IndexFailedException>("Storage.Slivers.Index", "Storage.Embedded"),
         Name<ClusterException>("Storage.Clusters", "Storage.Postgres"),
         Name<SharedSessionException>("Storage.Journals", "Storage.Postgres"));

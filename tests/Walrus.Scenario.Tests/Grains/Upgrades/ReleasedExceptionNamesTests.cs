@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
+using Walrus.Grains;
 using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Testing;
@@ -22,5 +23,20 @@ public sealed class ReleasedExceptionNamesTests
         Assert.DoesNotContain("Walrus.Runtime", text, StringComparison.Ordinal);
         LedgerBehindException received = Assert.IsType<LedgerBehindException>(serializer.Deserialize<Exception>(sent));
         Assert.IsType<LedgerHaltedException>(received.InnerException);
+    }
+
+    [Theory]
+    [InlineData("Walrus.Grains.Ledger.LedgerForkedException,Walrus.Grains")]
+    [InlineData("Walrus.Grains.Ledger.WrongNetworkException,Walrus.Grains")]
+    [InlineData("Walrus.Grains.Checkpoints.BlobNotPermanentException,Walrus.Grains")]
+    [InlineData("Walrus.Http.RefusalException,Walrus.Http")]
+    [InlineData("Walrus.Client.Founding.KeyMissingException,Walrus.Ledger")]
+    public void An_exception_that_has_moved_is_known_by_its_name_in_release_1_6(string released)
+    {
+        ReleasedExceptionNames names = new();
+
+        Assert.True(names.TryParse(released, out Type type));
+        Assert.True(names.TryFormat(type, out string sent));
+        Assert.Equal(released, sent);
     }
 }
