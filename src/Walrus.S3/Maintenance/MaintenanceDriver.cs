@@ -31,8 +31,9 @@ internal sealed partial class MaintenanceDriver(
     private readonly Dictionary<long, Task<bool>> _slow = [];
 
     // A round starts after this bucket, so that the same slow buckets cannot occupy all slots.
-    private bool _hasStarted;
     private long _lastSlow = long.MaxValue;
+
+    private bool _hasStarted;
 
     public JobOptions Options { get; } =
         new("s3_maintenance") { RunsAfterClockStep = true, MaxBackoffPeriods = 1, IsReportedElsewhere = true };
