@@ -17,7 +17,7 @@ internal static class HttpHandlers
     /// <summary>Creates the innermost handler of <see cref="Create"/>, for a pipeline that adds <see cref="ProxyBlame"/> itself.</summary>
     public static SocketsHttpHandler CreateSockets() => new()
     {
-        Proxy = new ProxyRules(HttpClient.DefaultProxy),
+        Proxy = ProxyRules.OfProcess(),
         ConnectCallback = ConnectAsync,
         // Connections are recycled, so that a long-lived client picks up DNS changes.
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),

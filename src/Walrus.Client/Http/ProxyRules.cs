@@ -4,10 +4,17 @@ using System.Net.Sockets;
 namespace Walrus.Client.Http;
 
 /// <summary>
-/// Follows a proxy such as <see cref="HttpClient.DefaultProxy"/>, but bypasses it for this machine, which it could not reach.
+/// Selects the proxy from <c>http_proxy</c>, <c>HTTPS_PROXY</c> or <c>ALL_PROXY</c>. The proxy is bypassed for loopback addresses, which it
+/// could not reach, and for the hosts in <c>NO_PROXY</c>, which is interpreted as in <c>curl</c>. The runtime alone would send
+/// the requests for <c>*</c> and for the subdomains of <c>example.com</c> through the proxy.
 /// </summary>
-internal sealed class ProxyRules(IWebProxy configured) : IWebProxy
+internal sealed class ProxyRules(IWebProxy configured, string? exceptions) : IWebProxy
 {
+    private readonly string[] _exceptions = (exceptions ?? "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+
+    public static ProxyRules OfProcess() =>
+        new(HttpClient.DefaultProxy, Environment.GetEnvironmentVariable("no_proxy") ?? Environment.GetEnvironmentVariable("NO_PROXY"));
+
     /// <inheritdoc/>
     public ICredentials? Credentials
     {
@@ -20,7 +27,11 @@ internal sealed class ProxyRules(IWebProxy configured) : IWebProxy
 
     /// <inheritdoc/>
     public bool IsBypassed(Uri host) =>
-        host.IsLoopback || host.IdnHost.EndsWith(".localhost", StringComparison.OrdinalIgnoreCase) || configured.IsBypassed(host);
+        host.IsLoopback || _exceptions.Append("localhost").Any(name => Covers(name, host.IdnHost)) || configured.IsBypassed(host);
+
+    private static bool Covers(string name, string host) => IPNetwork.TryParse(name, out IPNetwork network)
+        ? IPAddress.TryParse(host, out IPAddress? address) && network.Contains(address)
+        : name == "*" || $".{host}".EndsWith($".{name.TrimStart('.')}", StringComparison.OrdinalIgnoreCase);
 }
 
 /// <summary>Thrown when a request through a proxy fails. The server behind the proxy may still be healthy.</summary>

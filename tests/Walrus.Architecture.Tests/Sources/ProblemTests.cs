@@ -12,6 +12,8 @@ public sealed partial class ProblemTests
 
     private static readonly string[] Namesakes =
     [
+        // A verb.
+        "src/Walrus.Dashboard/Buckets/Files/RestoreDialog.razor: restored",
         // A job.
         "src/Walrus.Hosting/Silos/PostgresConnections.cs: database_connections",
         // The notes that a restore leaves behind.

@@ -10,17 +10,20 @@ public sealed class ProxyRulesTests
     private static readonly WebProxy Configured = new("http://user:secret@proxy.test:3128");
 
     [Theory]
-    [InlineData("http://127.0.0.1:31415/", false)]
-    [InlineData("http://localhost:31415/", false)]
-    [InlineData("http://[::1]:31415/", false)]
-    [InlineData("http://photos.s3.localhost:31417/", false)]
-    [InlineData("https://exempt.example/", false)]
-    [InlineData("https://walrus.example/", true)]
-    public void The_proxy_is_used_except_for_this_machine_and_its_own_exceptions(string url, bool isUsed)
-    {
-        WebProxy configured = new(Configured.Address) { BypassList = ["exempt"] };
-        Assert.Equal(isUsed, new ProxyRules(configured).GetProxy(new Uri(url)) is not null);
-    }
+    [InlineData("http://127.0.0.1:31415/", null, false)]
+    [InlineData("http://localhost:31415/", null, false)]
+    [InlineData("http://[::1]:31415/", null, false)]
+    [InlineData("http://photos.s3.localhost:31417/", null, false)]
+    [InlineData("http://10.1.2.3/", "10.0.0.0/8", false)]
+    [InlineData("http://11.1.2.3/", "10.0.0.0/8", true)]
+    [InlineData("https://walrus.example/", null, true)]
+    [InlineData("https://walrus.example/", "other.test, walrus.example", false)]
+    [InlineData("https://a.walrus.example/", "walrus.example", false)]
+    [InlineData("https://a.walrus.example/", ".walrus.example", false)]
+    [InlineData("https://mywalrus.example/", "walrus.example", true)]
+    [InlineData("https://walrus.example/", "*", false)]
+    public void Proxy_is_used_except_for_loopback_and_NO_PROXY_hosts(string url, string? exceptions, bool isUsed) =>
+        Assert.Equal(isUsed, new ProxyRules(Configured, exceptions).GetProxy(new Uri(url)) is not null);
 
     [Fact]
     public async Task A_failure_names_the_proxy_without_its_password()
@@ -48,7 +51,7 @@ public sealed class ProxyRulesTests
     public async Task Refused_proxy_connection_is_not_attributed_to_the_server(string url, bool isRefused)
     {
         int closed = FreePorts.Take();
-        ProxyRules down = new(new WebProxy($"http://127.0.0.1:{closed}"));
+        ProxyRules down = new(new WebProxy($"http://127.0.0.1:{closed}"), exceptions: null);
         using HttpClient http = new(HttpHandlers.Create(sockets => sockets.Proxy = down));
         Uri server = new(url.Replace("{0}", $"{closed}", StringComparison.Ordinal));
 
@@ -62,7 +65,7 @@ public sealed class ProxyRulesTests
     }
 
     private sealed class Answering(Func<HttpResponseMessage> answer)
-        : DelegatingHandler(new SocketsHttpHandler { Proxy = new ProxyRules(Configured) })
+        : DelegatingHandler(new SocketsHttpHandler { Proxy = new ProxyRules(Configured, null) })
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
             Task.FromResult(answer());
