@@ -11,7 +11,8 @@ namespace Walrus.Dashboard.Contents;
 /// <param name="Ends">The first epoch in which a blob is missing, after all funded renewals. Null if one is already missing.</param>
 /// <param name="Funds">The renewal funds in FROST, or null unless all blobs are kept.</param>
 /// <param name="IsRunningLow">Whether the blobs are kept but their funds will run out soon.</param>
-internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow)
+/// <param name="Earliest">The blob that decides the end.</param>
+internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow, BlobId Earliest)
 {
     private const int BlobsPerLock = 1000;
 
@@ -45,13 +46,14 @@ internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow)
     private Lifespan With(Lifespan other) => new(
         Ends is { } own && other.Ends is { } theirs ? Math.Min(own, theirs) : null,
         Funds + other.Funds,
-        IsRunningLow || other.IsRunningLow);
+        IsRunningLow || other.IsRunningLow,
+        (other.Ends ?? 0) < (Ends ?? 0) ? other.Earliest : Earliest);
 
     private static Lifespan Of(LedgerMachine machine, Keeping keeping, Holding holding)
     {
         if (holding is not { Kept: { } kept, End: { } end })
-            return new Lifespan(holding.End?.Value, Funds: null, IsRunningLow: false);
+            return new Lifespan(holding.End?.Value, Funds: null, IsRunningLow: false, holding.Blob);
         Epoch until = new(Math.Max(keeping.FundedUntil(kept).Value, end.Value));
-        return new Lifespan(until.Value, kept.Funds, keeping.IsRunningLow(until, machine.Epoch));
+        return new Lifespan(until.Value, kept.Funds, keeping.IsRunningLow(until, machine.Epoch), holding.Blob);
     }
 }

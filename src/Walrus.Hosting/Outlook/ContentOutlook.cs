@@ -8,7 +8,7 @@ using Walrus.Runtime.Replication.Replica;
 namespace Walrus.Hosting.Outlook;
 
 /// <summary>Lists the sites and kept collections that expire next. They belong to users, so they never affect health.</summary>
-internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
+internal sealed class ContentOutlook(LedgerReplica replica, EarliestParts parts) : IOutlookSource
 {
     private const int Candidates = 100, MaxUpcoming = 3, MaxOffline = 2, MaxNameLength = 63;
 
@@ -20,9 +20,13 @@ internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
             IsForOperator = false,
         };
 
-    private readonly ExpirySurvey _survey = new(Candidates);
+    private readonly ExpirySurvey _survey = new(Candidates) { FindEarliestPart = parts.Find };
 
-    public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) => new(replica.Read(Survey));
+    public async ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken)
+    {
+        OutlookEntry[] entries = replica.Read(Survey);
+        return await parts.CheckAsync(cancellationToken) ? replica.Read(Survey) : entries;
+    }
 
     private OutlookEntry[] Survey(LedgerMachine machine)
     {
@@ -50,7 +54,7 @@ internal sealed class ContentOutlook(LedgerReplica replica) : IOutlookSource
             : (OutlookKind.Site, expiry.Object.ToString());
         string name = FindName(expiry) is { Length: <= MaxNameLength } given ? $"\"{given.AsName()}\"" : id;
         string title = $"The {(expiry.Site is null ? "collection" : "site")} {name}";
-        OutlookEntry expired = new(kind, id, title, "Its files are no longer stored.")
+        OutlookEntry expired = new(kind, id, title, "Some or all of its files are no longer stored.")
         {
             RunsOut = machine.StartOf(machine.Epoch.Value),
             Remedy = "Its owner can publish it again, or delete the site.",

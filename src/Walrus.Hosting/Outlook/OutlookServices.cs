@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
+using Walrus.Dashboard.Contents;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
@@ -27,7 +28,10 @@ internal static class OutlookServices
         services.AddSingleton<IOutlookSource, LedgerOutlook>();
         services.AddSingleton<IOutlookSource, RenewalOutlook>();
         if (parts.Gateway is not null || parts.Dashboard is not null)
+        {
+            services.AddSingleton<BlobContents>().AddSingleton<CollectionLifespans>().AddSingleton<EarliestParts>();
             services.AddSingleton<IOutlookSource, ContentOutlook>();
+        }
 
         // Node-only processes in a cluster would just duplicate the gateways' reports.
         bool isOnlyNode = parts is { Gateway: null, Dashboard: null };

@@ -8,7 +8,6 @@ namespace Walrus.Ledger.Publishing;
 /// Finds the sites and kept (automatically renewed) collections that expire next. Their order depends on the storage price, so it cannot be
 /// indexed. Instead, each step examines one page of objects along with the previous step's results. This class is not thread-safe.
 /// </summary>
-/// <remarks>Only a collection's root blob is examined, because clients publish, extend and fund all of its blobs together.</remarks>
 /// <param name="count">The length of each list in the result.</param>
 /// <param name="pageSize">
 /// The number of objects that a step examines. If there are no more objects than this, every result is exact.
@@ -17,6 +16,9 @@ internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
 {
     private ExpiryReport _last = new(Next: [], Offline: [], IsComplete: false);
     private ObjectId? _after;
+
+    /// <summary>Returns the part of a collection that expires first, which the ledger does not know.</summary>
+    public Func<BlobId, BlobId> FindEarliestPart { get; init; } = static root => root;
 
     public ExpiryReport Step(LedgerMachine machine)
     {
@@ -40,18 +42,23 @@ internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
     /// Computes the expiries of the given objects, looking up each collection only once. Returns one entry per site, and one entry for each
     /// kept collection that has no site.
     /// </summary>
-    private static IEnumerable<PublishedExpiry> Examine(LedgerMachine machine, IEnumerable<ObjectId> objects)
+    private IEnumerable<PublishedExpiry> Examine(LedgerMachine machine, IEnumerable<ObjectId> objects)
     {
         var keeping = Keeping.Of(machine);
         IEnumerable<PublishedExpiry> subjects = objects.Select(id => FindSubject(machine, id)).OfType<PublishedExpiry>();
         foreach (IGrouping<BlobId, PublishedExpiry> group in subjects.GroupBy(static subject => subject.Collection))
         {
             Holding root = machine.FindHolding(group.Key, owner: null);
-            Epoch? funded = root.Kept is { } kept ? keeping.FundedUntil(kept) : null;
+            BlobId earliest = root.End is null ? group.Key : FindEarliestPart(group.Key);
+            Holding part = earliest == group.Key ? root : machine.FindHolding(earliest, owner: null);
+            Epoch? end = part.End is null || EndOf(part) < EndOf(root) ? EndOf(part) : EndOf(root);
             IEnumerable<PublishedExpiry> sites = group.Where(static subject => subject.Site is not null);
-            foreach (PublishedExpiry subject in funded is null ? sites : sites.DefaultIfEmpty(group.First()))
-                yield return subject with { End = funded > root.End ? funded : root.End, IsKept = funded is not null };
+            foreach (PublishedExpiry subject in root.Kept is null ? sites : sites.DefaultIfEmpty(group.First()))
+                yield return subject with { End = end, IsKept = root.Kept is not null && part.Kept is not null };
         }
+
+        Epoch? EndOf(Holding blob) =>
+            blob.Kept is { } kept && keeping.FundedUntil(kept) is var funded && funded > blob.End ? funded : blob.End;
     }
 
     /// <summary>Describes the site or collection with this id. Returns null for a site that has been deleted.</summary>
@@ -67,7 +74,7 @@ internal sealed class ExpirySurvey(int count = 10, int pageSize = 1000)
 
 /// <summary>The results of an <see cref="ExpirySurvey"/>.</summary>
 /// <param name="Next">The sites and kept collections that expire next, earliest first.</param>
-/// <param name="Offline">The sites whose collection no longer exists, most recently updated first.</param>
+/// <param name="Offline">The sites whose collection is gone or lacks a part, most recently updated first.</param>
 /// <param name="IsComplete">False until every object has been examined once.</param>
 internal sealed record ExpiryReport(PublishedExpiry[] Next, PublishedExpiry[] Offline, bool IsComplete);
 
@@ -79,7 +86,7 @@ internal sealed record ExpiryReport(PublishedExpiry[] Next, PublishedExpiry[] Of
 internal sealed record PublishedExpiry(ObjectId Object, BlobId Collection, SitePointer? Site, Address? Owner, BlobAttributes Attributes)
 {
     /// <summary>
-    /// The end epoch, including the renewals that the funds can pay for at the current price. Null if the collection is gone.
+    /// The end epoch, including the renewals that the funds can pay for at the current price. Null if a part is gone.
     /// </summary>
     public Epoch? End { get; init; }
 

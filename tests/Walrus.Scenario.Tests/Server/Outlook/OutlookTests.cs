@@ -146,6 +146,26 @@ public sealed class OutlookTests
     }
 
     [Fact]
+    public async Task A_site_runs_out_with_its_earliest_part()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(5) });
+        using WalrusAccount account = await network.CreateAccountAsync();
+        using WalrusClient walrus = network.CreateClient(new() { Account = account });
+        BlobId id = (await walrus.Collections.PublishAsync([CollectionFile.FromBytes("a", [1])], new() { Epochs = 1 })).Id;
+        ObjectId root = network.Ledger.Read(machine => machine.FindHolding(id, account.Address)).Owned.Single().Id;
+        TransactionBuilder extension = new();
+        extension.Add(new ExtendBlob(root, Epochs: 20));
+        await walrus.Account.SubmitAsync(extension, CancellationToken.None);
+        WalrusSite site = await walrus.Sites.CreateAsync(id, "uneven");
+
+        OutlookBody entry = await FindAsync(network, $"{site.Id}");
+        Assert.Equal(("notice", "in 5 days"), (entry.Level, entry.DescribeTimeLeft()));
+
+        await network.Clock.AdvanceEpochsAsync(1);
+        Assert.Equal("Some or all of its files are no longer stored.", (await FindAsync(network, $"{site.Id}")).State);
+    }
+
+    [Fact]
     public async Task Short_lived_sites_do_not_push_a_kept_collection_out_of_the_outlook()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 10, Epoch = TimeSpan.FromDays(20) });
