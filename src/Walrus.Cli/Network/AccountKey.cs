@@ -30,6 +30,11 @@ internal static class AccountKey
     public static Ed25519Account? Find(ParseResult parsed, Option<string> option) =>
         (PathOf(parsed, option) ?? (File.Exists(DevelopmentKey) ? DevelopmentKey : null)) is { } path ? Read(path) : null;
 
+    /// <summary>Loads the account for a command that also works without one. Only a file that the option names must exist.</summary>
+    /// <inheritdoc cref="Load"/>
+    public static Ed25519Account? FindIfPresent(ParseResult parsed, Option<string> option) =>
+        parsed.GetValue(option) is not null || File.Exists(PathOf(parsed, option) ?? DevelopmentKey) ? Load(parsed, option) : null;
+
     /// <summary>Reads the seed from the key file that an option specifies.</summary>
     public static byte[] ReadSeed(string path, string option)
     {

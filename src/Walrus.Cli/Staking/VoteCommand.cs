@@ -34,7 +34,7 @@ internal static class VoteCommand
         });
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
-            using Ed25519Account? voter = AccountKey.Find(parsed, wallet);
+            using Ed25519Account? voter = AccountKey.FindIfPresent(parsed, wallet);
             ProposalsBody open = await gateway.Ledger.GetProposalsAsync(voter?.Address, cancellationToken);
             if (parsed.GetValue(proposal) is not { } id)
                 return new Report(output => WriteList(output, open), json => ApiJson.Write(json, open));

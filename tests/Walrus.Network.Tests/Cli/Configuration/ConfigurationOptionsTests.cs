@@ -34,6 +34,13 @@ public sealed class ConfigurationOptionsTests(LiveNetwork network) : IDisposable
         (await network.RunAsync("balance", "--config", config, "--wallet", await network.CreateWalletAsync())).AssertDone();
     }
 
+    [Fact]
+    public async Task Proposals_are_listed_although_the_configured_key_file_is_missing()
+    {
+        (await network.RunAsync("vote", "--config", Write("wallet_config: missing.key"))).AssertDone();
+        (await network.RunAsync("vote", "--wallet", "mistyped.key")).AssertFails(1, "There is no key file 'mistyped.key'.");
+    }
+
     [Fact, Scenario]
     public async Task An_environment_variable_overrides_the_configuration()
     {
