@@ -120,7 +120,7 @@ internal static class DashboardApp
         watch.Status = survey is null ? null : new StatusFeed(survey, time);
         watch.Names = new AccountNames(process.GetRequiredService<ProcessIdentity>(), options.IsDevelopment);
         watch.Keys = process.GetService<KeyLocation>();
-        watch.HasS3 = options.S3.IsServed;
+        (watch.HasS3, watch.PrefersBalanced) = (options.S3.IsServed, options.S3.PrefersBalanced);
         watch.HasDisks = process.GetService<DiskReport>()?.ListDisks() is [_, ..];
         return watch;
     }

@@ -17,6 +17,9 @@ internal sealed record S3Location(Uri? PublicUrl = null, string? Obstacle = null
     /// <summary>Returns this process's S3 root key. The overview page uses the key to list the buckets for the server's owner.</summary>
     public Func<(string AccessKey, string SecretKey)>? FindRootKey { get; init; }
 
+    /// <summary>Whether this process's S3 makes new buckets balanced by default.</summary>
+    public bool PrefersBalanced { get; init; }
+
     /// <summary>Whether this process serves S3, or knows a server that does.</summary>
     public bool IsServed => FindLocal is not null || PublicUrl is not null;
 

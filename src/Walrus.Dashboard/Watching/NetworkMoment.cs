@@ -13,6 +13,9 @@ public sealed record NetworkMoment
     /// <summary>The network's time.</summary>
     public required DateTimeOffset Now { get; init; }
 
+    /// <summary>The time by which S3 dates its objects. It does not move when a development network's clock is advanced.</summary>
+    internal DateTimeOffset S3Now { get; init; }
+
     /// <summary>The ledger.</summary>
     public required LedgerFacts Ledger { get; init; }
 
@@ -85,8 +88,11 @@ public sealed record NetworkMoment
     /// <summary>The last epoch that has ended, or null if there is none or its events are not kept.</summary>
     internal EpochReportBody? LastEpoch { get; init; }
 
+    /// <summary>Whether new buckets are balanced by default.</summary>
+    internal bool PrefersBalanced { get; init; }
+
     /// <summary>The encoding whose room is shown beside that of full blobs.</summary>
-    internal EncodingType CheapEncoding => Ledger.HasBalancedBlobs ? EncodingType.Balanced : EncodingType.Compact;
+    internal EncodingType CheapEncoding => PrefersBalanced || Ledger.HasBalancedBlobs ? EncodingType.Balanced : EncodingType.Compact;
 
     /// <summary>
     /// Whether buckets of this encoding get full blobs for now. While too many disks are out of service, the status reports no room for

@@ -70,6 +70,8 @@ internal sealed partial class NetworkWatch(
 
     internal bool HasS3 { get; set; }
 
+    internal bool PrefersBalanced { get; set; }
+
     /// <summary>
     /// Whether a process with <c>--disks</c> has been seen. It is never reset, so that an outage does not change the page layout.
     /// </summary>
@@ -178,6 +180,7 @@ internal sealed partial class NetworkWatch(
         return new NetworkMoment
         {
             Now = clock.GetUtcNow(),
+            S3Now = clock.Calendar.GetUtcNow(),
             Ledger = ledger,
             Nodes = _signs,
             Traffic = traffic.Read(),
@@ -200,6 +203,7 @@ internal sealed partial class NetworkWatch(
             IncidentsForOwner = survey?.Incidents ?? [],
             LastEpoch = _lastEpoch,
             IsStorageServer = HasS3 && HasDisks,
+            PrefersBalanced = PrefersBalanced,
             History = _history,
             Trouble = replica.Trouble,
             Outdated = Board?.FindReason(Problems.CatchingUp) ?? Board?.FindReason(Problems.LedgerUnconfirmed),

@@ -19,6 +19,7 @@ using Walrus.Hosting.Tls;
 using Walrus.Hosting.Transport;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.S3;
+using Walrus.S3.Model;
 using Walrus.ServiceDefaults;
 
 namespace Walrus.Hosting.Dashboard;
@@ -112,6 +113,7 @@ internal sealed class DashboardHost(IServiceProvider services, DashboardParts pa
             {
                 FindLocal = s3 is null ? null : () => s3.LocalUrl,
                 FindRootKey = s3 is null ? null : ReadRootKey,
+                PrefersBalanced = services.GetService<S3Setup>()?.Settings.Encoding == BucketEncoding.Balanced,
                 TrustLocal = Tls is null ? null : InternalTls.Pin(Tls.Internal.Fingerprint.Equals),
             },
             IsDevelopment = services.GetRequiredService<DevelopmentMode>().IsOn,

@@ -92,9 +92,12 @@ public sealed class BucketMistakeTests(Browser browser, Network network) : Bucke
         await AnswerAsync("Delete");
         await Expect(Page.Locator(".objects .deleted")).ToHaveCountAsync(2);
 
+        // S3's dates do not follow a development network's clock.
+        await Server.AdvanceAsync(TimeSpan.FromHours(2));
         await SelectAsync("trip/");
         await SelectAsync("live");
         await Button("Restore").ClickAsync();
+        await Dialog.Locator("select").SelectOptionAsync("1");
         await Expect(Dialog).ToContainTextAsync("This brings back 3 files");
         Assert.Empty(await Window.InspectAsync("restoring"));
         await AnswerAsync("Restore");

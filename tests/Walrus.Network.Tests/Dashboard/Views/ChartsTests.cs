@@ -77,6 +77,10 @@ public sealed class ChartsTests : BunitContext
     }
 
     [Fact]
+    public void An_empty_server_gives_the_room_in_its_default_encoding() =>
+        Assert.Equal(EncodingType.Balanced, (After(samples: 1) with { PrefersBalanced = true }).CheapEncoding);
+
+    [Fact]
     public void Server_errors_are_counted_for_an_hour_and_alert_for_five_minutes()
     {
         NetworkMoment moment = After(samples: 100);
