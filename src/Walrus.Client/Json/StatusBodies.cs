@@ -158,11 +158,11 @@ internal sealed record ToleranceBody(
 
     public string Describe(string unit) => (Writes, Reads) switch
     {
-        ( < 0, < 0) when FullReads >= 0 => "Too few nodes respond: nothing can be stored, and only full blobs can be read.",
+        ( < 0, < 0) when FullReads >= 0 => "Too few nodes work: nothing can be stored, and only full blobs can be read.",
         (_, < 0) when FullReads >= 0 => $"Some {Weakest} blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
-        ( < 0, < 0) => "Too few nodes respond: nothing can be stored or read.",
+        ( < 0, < 0) => "Too few nodes work: nothing can be stored or read.",
         (_, < 0) => $"Some blobs cannot be read. Writes survive {Failures(Writes, unit)}.",
-        ( < 0, _) => $"Too few nodes respond: nothing can be stored. {DescribeReads(unit)}",
+        ( < 0, _) => $"Too few nodes work: nothing can be stored. {DescribeReads(unit)}",
         (_, 0) => DescribeReads(unit),
         (0, _) => $"One more failed {unit} stops writes. {DescribeReads(unit)}",
         _ => $"Writes survive {Failures(Writes, unit)}, and reads {Reads}.{DescribeFull(unit)}",

@@ -58,17 +58,18 @@ internal sealed class NodeNarrator(NetworkView view, Membership membership, Node
         where !(IsNow && recorded is { EndMs: null, Nodes: null })
         orderby recorded.StartMs
         let headline = recorded.Nodes is null ? "had an outage" : "had trouble with a disk"
-        select new Incident(Level.Notice, headline, IncidentWords.Tell(recorded, FormatTime));
+        select new Incident(Level.Notice, headline, IncidentWords.Tell(recorded, time => FormatTime(time, recorded.StartMs)));
 
     private IEnumerable<IncidentBody> ListRecorded() => view.Moment.Incidents
         .Where(recorded => recorded.Touches(epoch) && recorded.Concerns(node.Name))
         .Where(static recorded => recorded.Nodes is not null || recorded.GetKind().IsOutage
             || recorded.GetKind() == Problems.NodeRebuilding);
 
-    private string FormatTime(ulong milliseconds)
+    /// <summary>Leaves out the date only if the incident began today. Otherwise an end without one would read as the start's day.</summary>
+    private string FormatTime(ulong milliseconds, ulong startMs)
     {
-        DateTime time = Words.At(milliseconds).UtcDateTime;
-        return time.ToString(time.Date == view.Moment.Now.UtcDateTime.Date ? "HH:mm" : "HH:mm 'on' d MMM", CultureInfo.InvariantCulture);
+        bool beganToday = Words.At(startMs).UtcDateTime.Date == view.Moment.Now.UtcDateTime.Date;
+        return Words.At(milliseconds).UtcDateTime.ToString(beganToday ? "HH:mm" : "HH:mm 'on' d MMM", CultureInfo.InvariantCulture);
     }
 
     private Incident? TellOutage() => node.Sign switch

@@ -207,6 +207,10 @@ public sealed class VerdictTests : BunitContext, IAsyncLifetime
         IRenderedComponent<Epochs> epochs = Show<Epochs>(view);
         string table = (await epochs.WaitForElementAsync(".past", TimeSpan.FromMinutes(1))).TextContent;
         Assert.Contains($"{node.Name} failed: {reason}.", table, StringComparison.Ordinal);
+        IRenderedComponent<StatusPage> status = Show<StatusPage>(view);
+        await status.WaitForElementAsync("table", TimeSpan.FromMinutes(1));
+        string cause = (await AskAsync()).Nodes[node.Index].FailedProof!.DescribeCause();
+        Assert.Contains(cause, status.Markup, StringComparison.Ordinal);
         string[] pages =
         [
             Show<Nodes>(view).Markup,
