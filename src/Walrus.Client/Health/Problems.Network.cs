@@ -79,7 +79,7 @@ internal static partial class Problems
         IsJudgedByOverview = true,
     };
 
-    public static readonly ProblemKind ReadsFailing = new("reads_failing", Risk.WeakensProtection)
+    public static readonly ProblemKind ReadsFailing = new("reads_failing", Risk.LosesData)
     {
         Title = new("Reads are failing, because too few nodes return data", "Reads failed, because too few nodes returned data"),
         Cause = "So many nodes are down, have lost their disks or return corrupt data that no blob can be read. "

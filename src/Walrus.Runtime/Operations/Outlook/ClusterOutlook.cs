@@ -42,7 +42,7 @@ internal static class ClusterOutlook
             $"{margin.Held} of {margin.Shards} shards hold their data. {disks}{survives}",
             LosesData: true,
             Consequence: $"A {blob} needs {margin.ToRead} shards to be read or rebuilt.",
-            Remedy: "Start the nodes that are down, replace failed disks, and let repairs finish before you stop another.",
+            Remedy: "Start or repair failed nodes, replace failed disks, and let repairs finish before you stop another.",
             Margin: tolerance.Reads);
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Cli.Nodes;
@@ -49,7 +50,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         StoredBlob blob = await network.Client.StoreAsync(new byte[5000], epochs: 20);
         string first = await DoAsync("add", "http://node-4.test");
         Assert.Matches(
-            @"^Added node-4 with 256 GiB, and staked [\d.]+ WAL from the treasury\.\n"
+            @"^Added node-4 with 256 GiB, and staked [\d,.]+ WAL from the treasury\.\n"
             + "It gets 12 of 60 shards in about .*, when epoch 2 begins", first);
         Assert.Matches(@"Up to [\d.]+ KiB of 1 blob will move, which takes about 1 second at 50 MB/s and 50 blobs a second", first);
         Assert.Contains("nothing was changed", await DoAsync("add", "http://node-4.test/"), StringComparison.Ordinal);
@@ -184,7 +185,7 @@ public sealed class NodeOperationTests : IAsyncDisposable
         string small = (await _live.RunAsync([.. stake, "1000"])).Out;
         Assert.Contains("This stake earns node-4 no shard; it will have 0 of 60.", small, StringComparison.Ordinal);
 
-        long price = long.Parse(small.Split("takes another ")[1].Split(' ')[0], System.Globalization.CultureInfo.InvariantCulture);
+        long price = long.Parse(small.Split("takes another ")[1].Split(' ')[0], NumberStyles.AllowThousands, CultureInfo.InvariantCulture);
         Assert.Contains("no shard", (await _live.RunAsync([.. stake, $"{price - 1}"])).Out, StringComparison.Ordinal);
         Assert.Contains("earns node-4 1 shard", (await _live.RunAsync([.. stake, "1"])).Out, StringComparison.Ordinal);
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
