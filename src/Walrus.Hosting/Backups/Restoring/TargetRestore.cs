@@ -76,6 +76,8 @@ internal sealed class TargetRestore(RestoreRequest request, IConfiguration confi
             throw Restore.Refuse($"There is no backup {named} in {target.Store.Place}. `walrus backup list` shows the others.");
 
         StoredBackup backup = await ReadAsync(number ?? numbers[^1], target.ReadBackupAsync, cancellationToken);
+        if (number is null)
+            await RivalBackups.RequireNoneAsync(target, backup, cancellationToken);
         if (!backup.IsComplete)
             Progress.Warn($"Backup {backup.Number} lacks {HumanText.Count(backup.Lost, "blob")} that its server could not read.");
         return backup;

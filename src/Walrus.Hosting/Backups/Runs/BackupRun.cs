@@ -5,6 +5,7 @@ using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Backups.Targets;
 using Walrus.Hosting.Options;
+using Walrus.Hosting.Stores;
 
 namespace Walrus.Hosting.Backups.Runs;
 
@@ -22,8 +23,8 @@ internal sealed class BackupRun(
     /// <summary>The text of the cluster's secret, which goes into the archive.</summary>
     public string? ClusterSecret { get; init; }
 
-    /// <inheritdoc cref="BlobCopier.GivenUp"/>
-    public IReadOnlySet<BlobId> GivenUp { get; init; } = new HashSet<BlobId>();
+    /// <summary>The note of the last restore of the server's ledger, if there has been one.</summary>
+    public RestoreNote? LastRestore { get; init; }
 
     public async Task<RunResult> RunAsync(CancellationToken cancellationToken)
     {
@@ -37,7 +38,8 @@ internal sealed class BackupRun(
         long number = await AddListAsync(index, cancellationToken);
 
         // The second pass copies what has vanished meanwhile, as it could if another server prunes the same target.
-        BlobCopier copier = new(server, target, index, time, progress) { GivenUp = GivenUp };
+        HashSet<BlobId> givenUp = LastRestore?.Refill is { } refill ? [.. refill.Lost, .. refill.Deleted] : [];
+        BlobCopier copier = new(server, target, index, time, progress) { GivenUp = givenUp };
         await copier.CopyLackingAsync(cancellationToken);
         await copier.CopyLackingAsync(cancellationToken);
 
@@ -110,7 +112,11 @@ internal sealed class BackupRun(
         progress.Report($"Storing the archive", cancellationToken);
         StoredBackup backup = new(
             number, hold.Body.Latest, index.ListAll().LongCount(), index.ListAll().Sum(static known => known.Blob.Size),
-            index.ListAbsent().LongCount(), index.ListLost().LongCount());
+            index.ListAbsent().LongCount(), index.ListLost().LongCount())
+        {
+            Restored = LastRestore?.Time,
+            MayBeDrill = LastRestore is { ReplacesOriginal: false },
+        };
         IEnumerable<ListedBlob> absent = index.ListAbsent().Select(static known => known.Blob);
         if (backup.Absent > 0)
             await target.AddListAsync(TargetNames.Of(TargetNames.Absent, number), absent, cancellationToken);

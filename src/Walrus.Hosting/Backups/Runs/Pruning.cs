@@ -16,6 +16,9 @@ internal sealed class Pruning(BackupTarget target, ProgressLog progress)
     /// <summary>Throws if another run of this server may have begun. It is called before each batch of deletions.</summary>
     public required Func<CancellationToken, Task> RequireTurnAsync { get; init; }
 
+    /// <summary>The <see cref="StoredBackup.Restored"/> of this server's backups. Those of a drill can stand in for no other.</summary>
+    public DateTimeOffset? Restored { get; init; }
+
     /// <summary>Keeps the backups that can restore any moment of the last <paramref name="keep"/>, and the newest complete one.</summary>
     /// <param name="now">The time as far as the server trusts it.</param>
     public async Task<PruningResult> RunAsync(TimeSpan keep, DateTimeOffset now, CancellationToken cancellationToken)
@@ -28,7 +31,7 @@ internal sealed class Pruning(BackupTarget target, ProgressLog progress)
             List<StoredBackup> backups = [];
             foreach (long number in await target.ListBackupsAsync(cancellationToken))
                 backups.Add(await target.ReadBackupAsync(number, cancellationToken));
-            firstKept = FindFirstKept(backups, keep, now);
+            firstKept = FindFirstKept(backups.FindAll(backup => !backup.MayBeDrill || backup.Restored == Restored), keep, now);
             if (!lists.Concat(backups.Select(static backup => backup.Number)).Any(number => number < firstKept))
                 return new PruningResult(0, 0);
             await ReadKeptAsync(backups.FindAll(backup => backup.Number >= firstKept), lists, index, cancellationToken);

@@ -70,7 +70,10 @@ internal sealed class TargetReports(TextWriter output, TextWriter error, bool is
 
     private static string Describe(long blobs, long bytes) => $"{HumanText.Count(blobs, "blob")}, {HumanText.Size(bytes)}";
 
-    private static string DescribeState(StoredBackup backup) => backup switch
+    private static string DescribeState(StoredBackup backup) =>
+        DescribeBlobs(backup) + (backup.MayBeDrill ? "; its server was restored, and may be a drill" : "");
+
+    private static string DescribeBlobs(StoredBackup backup) => backup switch
     {
         { Lost: > 0 } => $"incomplete: {HumanText.Count(backup.Lost, "blob")} could not be read",
         { Absent: > 0 } => $"complete, without {HumanText.Count(backup.Absent, "deleted, blocked or invalid blob")}",

@@ -25,7 +25,7 @@ internal sealed class TargetSession(ServerOptions options, RunningS3 server, Tim
         BackupRun run = new(options, server.Client, _hold!, _target!, time, progress)
         {
             ClusterSecret = clusterSecret,
-            GivenUp = _restore?.Refill is { } refill ? refill.Lost.Concat(refill.Deleted).ToHashSet() : [],
+            LastRestore = _restore,
         };
         RunResult result = await _hold!.GuardAsync(run.RunAsync, cancellationToken);
         progress.Pause();
@@ -44,7 +44,11 @@ internal sealed class TargetSession(ServerOptions options, RunningS3 server, Tim
         }
 
         // No blob needs the hold any longer. It remains, so that no other run of this server begins unnoticed.
-        Pruning pruning = new(_target!, progress) { RequireTurnAsync = stop => _hold!.RenewAsync(lastRow: 0, stop) };
+        Pruning pruning = new(_target!, progress)
+        {
+            RequireTurnAsync = stop => _hold!.RenewAsync(lastRow: 0, stop),
+            Restored = _restore?.Time,
+        };
         PruningResult result = await _hold!.GuardAsync(
             async stop =>
             {

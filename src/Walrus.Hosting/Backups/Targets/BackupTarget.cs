@@ -18,6 +18,12 @@ internal sealed record TargetHeader(int Format, string Network, int Shards);
 internal sealed record StoredBackup(long Number, DateTimeOffset Taken, long Blobs, long Bytes, long Absent, long Lost)
 {
     public bool IsComplete => Lost == 0;
+
+    /// <summary>When its server's ledger was last restored, if ever. This tells the servers of one network apart.</summary>
+    public DateTimeOffset? Restored { get; init; }
+
+    /// <summary>Whether its server was restored, and nobody had said that it replaces the old one.</summary>
+    public bool MayBeDrill { get; init; }
 }
 
 /// <summary>

@@ -54,7 +54,8 @@ internal sealed class MadeUpTarget : IAsyncDisposable
             await Target.AddAsync(CopyOf(seed).File, ContentOf(seed), CancellationToken.None);
     }
 
-    public async Task AddAsync(long number, double day, int[] seeds, long lost = 0)
+    /// <param name="server">O is the original. A later letter is a restored server, which may be a drill if it is in lower case.</param>
+    public async Task AddAsync(long number, double day, int[] seeds, long lost = 0, char server = 'O')
     {
         await BeginAsync(number, seeds);
         await using FileStream archive = TemporaryFile.Create();
@@ -62,13 +63,14 @@ internal sealed class MadeUpTarget : IAsyncDisposable
             await writer.FinishAsync(new BackupManifest(BackupArchive.Format, Start, "network", 0, false, Ledger: null, Names: null));
         string name = TargetNames.Of(TargetNames.Archives, number);
         await Target.AddAsync(name, new FileBlobSource(archive.SafeFileHandle), CancellationToken.None);
-        await Target.FinishAsync(new StoredBackup(number, Start.AddDays(day), seeds.Length, 0, Absent: 0, lost), CancellationToken.None);
+        StoredBackup backup = new(number, Start.AddDays(day), seeds.Length, 0, Absent: 0, lost);
+        await Target.FinishAsync(backup with { Restored = RestoreOf(server), MayBeDrill = char.IsLower(server) }, CancellationToken.None);
     }
 
-    public async Task<PruningResult> PruneAsync(double keptDays, double today, ITargetStore? store = null)
+    public async Task<PruningResult> PruneAsync(double keptDays, double today, ITargetStore? store = null, char server = 'O')
     {
         BackupTarget target = store is null ? Target : await BackupTarget.OpenAsync(store, new BackupKey(Key), CancellationToken.None);
-        Pruning pruning = new(target, Progress) { RequireTurnAsync = static _ => Task.CompletedTask };
+        Pruning pruning = new(target, Progress) { RequireTurnAsync = static _ => Task.CompletedTask, Restored = RestoreOf(server) };
         return await pruning.RunAsync(TimeSpan.FromDays(keptDays), Start.AddDays(today), CancellationToken.None);
     }
 
@@ -87,4 +89,6 @@ internal sealed class MadeUpTarget : IAsyncDisposable
         Target.Dispose();
         _root.Dispose();
     }
+
+    private static DateTimeOffset? RestoreOf(char server) => server == 'O' ? null : Start.AddTicks(char.ToUpperInvariant(server));
 }

@@ -33,6 +33,19 @@ public sealed class PruningTests : IAsyncLifetime
         Assert.Equal(0, (await _made.CheckAsync()).Damaged);
     }
 
+    [Theory]
+    [InlineData('O', new long[] { 2, 3, 4 })]
+    [InlineData('R', new long[] { 4 })]
+    public async Task The_backups_of_a_drill_stand_in_for_no_others_until_it_takes_over(char pruner, long[] expected)
+    {
+        foreach ((int day, char server) in "OOrr".Index())
+            await _made.AddAsync(day + 1, day, [day], server: server);
+
+        await _made.PruneAsync(keptDays: 1, today: 100, server: pruner);
+
+        Assert.Equal(expected, await ListAsync());
+    }
+
     [Fact]
     public async Task The_newest_complete_backup_the_blobs_of_a_later_run_and_foreign_files_stay()
     {

@@ -33,10 +33,13 @@ internal sealed record TargetOperator(string Target, string KeyFile)
     public async Task<CommandRun> BackUpAsync(params string[] options)
     {
         BackupKey.Generate(KeyFile);
-        CommandRun run = await InvokeAsync(["backup", "--to", Target, BackupKey.Option, KeyFile, "--init", .. options]);
+        CommandRun run = await TryBackUpAsync(["--init", .. options]);
         Assert.True(run.ExitCode == 0, run.Error);
         return run;
     }
+
+    public Task<CommandRun> TryBackUpAsync(params string[] options) =>
+        InvokeAsync(["backup", "--to", Target, BackupKey.Option, KeyFile, .. options]);
 
     public Task<CommandRun> TryPruneAsync(params string[] options) =>
         InvokeAsync(["backup", "prune", "--in", Target, BackupKey.Option, KeyFile, "--keep", "1h", .. options]);

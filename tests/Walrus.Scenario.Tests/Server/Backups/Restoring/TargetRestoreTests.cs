@@ -108,15 +108,23 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
     }
 
     [Fact]
-    public async Task A_restored_server_prunes_nothing_until_its_operator_says_that_it_replaces_the_old_one()
+    public async Task A_restored_server_prunes_nothing_and_displaces_no_backup_until_it_is_said_to_replace_the_old_one()
     {
-        await using BlankMachine machine = new(lost, disks: 1);
+        await using BlankMachine machine = new(lost, disks: 1), next = new(lost, disks: 1);
+        TargetOperator later = next.Commands with { Target = machine.Target };
+        string[] plan = [.. next.Options, "--dry-run"];
         await machine.Commands.RestoreAsync(machine.Options);
         await machine.Site.RestartAsync();
 
         (await machine.Commands.TryPruneAsync(machine.Options)).WasRefused("may be a drill");
+        Assert.Contains("complete; its server was restored", (await machine.Commands.TryBackUpAsync(machine.Options)).Out);
+        (await later.TryRestoreAsync(plan)).WasRefused("Name the backup that you want with --backup");
+        Assert.Contains("goes back to backup 1 of", (await later.RestoreAsync([.. plan, "--backup", "1"])).Error);
+
         Assert.Equal(0, (await machine.Commands.TryPruneAsync([.. machine.Options, "--take-over"])).ExitCode);
         Assert.Equal(0, (await machine.Commands.TryPruneAsync(machine.Options)).ExitCode);
+        Assert.Equal(0, (await machine.Commands.TryBackUpAsync(machine.Options)).ExitCode);
+        Assert.Contains("goes back to backup 3 of", (await later.RestoreAsync(plan)).Error);
     }
 
     [Fact]
