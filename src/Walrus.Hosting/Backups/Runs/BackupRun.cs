@@ -31,6 +31,7 @@ internal sealed class BackupRun(
         KeyFiles keys = KeyFiles.Read(options.KeysFolder);
         RequireNodeKeys(keys);
         await target.Store.PrepareAsync(cancellationToken);
+        await target.CheckHeadersAsync(mayAdd: true, progress, cancellationToken);
         using BlobIndex index = new(target);
         await using FileStream archive = TemporaryFile.Create(target.ScratchFolder);
         await TakeArchiveAsync(archive, index, cancellationToken);

@@ -27,6 +27,7 @@ internal sealed class TargetCheck(BackupTarget target, ProgressLog progress)
 
     public async Task<CheckResult> RunAsync(CancellationToken cancellationToken)
     {
+        await target.CheckHeadersAsync(mayAdd: false, progress, cancellationToken);
         using BlobIndex index = new(target);
         List<long> backups = await target.ListBackupsAsync(cancellationToken);
         foreach (long number in backups)

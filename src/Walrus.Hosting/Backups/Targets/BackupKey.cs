@@ -12,13 +12,14 @@ namespace Walrus.Hosting.Backups.Targets;
 /// The key of a target. It encrypts files in the format of docs/spec/encryption.md. Half of a file's salt is random, and the other half
 /// authenticates the file's name, so that no file can pass for another.
 /// </summary>
-internal sealed class BackupKey(byte[] key)
+/// <param name="targetId">The target whose files these are, or null for a header, which states that id.</param>
+internal sealed class BackupKey(byte[] key, byte[]? targetId = null)
 {
     public const string Option = "--encryption-key-file";
 
     private const int RandomBytes = SaltBytes / 2;
 
-    private readonly byte[] _bindingKey = Derive(key, [], "backup-files");
+    private readonly byte[] _bindingKey = Derive(key, targetId ?? [], "backup-files");
 
     /// <summary>Reads a key file. Errors omit the path, in case the operator has passed the key itself.</summary>
     /// <exception cref="BackupException">The file is missing or has no key.</exception>
@@ -40,8 +41,11 @@ internal sealed class BackupKey(byte[] key)
         file, Encoding.ASCII.GetBytes($"{RandomNumberGenerator.GetHexString(2 * EncryptionKeyFile.KeyBytes, lowercase: true)}\n"),
         UnixFileMode.UserRead | UnixFileMode.UserWrite);
 
+    /// <summary>Returns the key of one target's files, so that those of another target with the same key cannot pass for them.</summary>
+    public BackupKey Within(byte[] id) => new(key, id);
+
     /// <summary>Derives the key whose hashes of blob ids are the names of files.</summary>
-    public byte[] DeriveNamingKey(string network) => Derive(key, Encoding.UTF8.GetBytes(network), "backup-blobs");
+    public byte[] DeriveNamingKey() => Derive(key, targetId ?? [], "backup-blobs");
 
     /// <summary>Returns the encrypted form of a file, which is computed as it is read. The content must not change meanwhile.</summary>
     public IBlobSource Encrypt(string name, IBlobSource content) =>

@@ -8,8 +8,8 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Hosting.Backups.Targets;
 
-/// <summary>Says whose backups a target has.</summary>
-internal sealed record TargetHeader(int Format, string Network, int Shards);
+/// <summary>Says whose backups a target has. No other file can be read without it, so a target has it twice.</summary>
+internal sealed record TargetHeader(int Format, string Network, int Shards, byte[] Id);
 
 /// <summary>
 /// A backup whose run has finished. Later ones have higher numbers. <c>Blobs</c> and <c>Bytes</c> count its list, of which the run could
@@ -35,20 +35,21 @@ internal sealed class BackupTarget : IDisposable
 {
     public const int Format = 1;
 
-    private const int HashBytes = 16, BufferBytes = 64 << 10;
+    private const int HashBytes = 16, IdBytes = 16, BufferBytes = 64 << 10;
 
-    private readonly BackupKey _key;
+    private readonly TargetHeader _header;
+    private readonly BackupKey _headerKey, _key;
     private readonly byte[] _namingKey;
 
     private BackupTarget(ITargetStore store, BackupKey key, TargetHeader header)
     {
-        (Store, _key, Network) = (store, key, header.Network);
-        (_namingKey, Parameters) = (key.DeriveNamingKey(header.Network), new RedStuffParameters(header.Shards));
+        (Store, _header, _headerKey, _key) = (store, header, key, key.Within(header.Id));
+        (_namingKey, Parameters) = (_key.DeriveNamingKey(), new RedStuffParameters(header.Shards));
     }
 
     public ITargetStore Store { get; }
 
-    public string Network { get; }
+    public string Network => _header.Network;
 
     public RedStuffParameters Parameters { get; }
 
@@ -71,7 +72,7 @@ internal sealed class BackupTarget : IDisposable
     {
         try
         {
-            using Spool header = await ReadAsync(store, key, TargetNames.Header, scratchFolder: null, cancellationToken)
+            using Spool header = await ReadHeaderAsync(store, key, cancellationToken)
                 ?? throw new BackupException($"There are no backups in {store.Place}. Check the name, and that its disk is mounted.");
             return Parse<TargetHeader>(header) is { Format: Format } known
                 ? new BackupTarget(store, key, known)
@@ -80,20 +81,39 @@ internal sealed class BackupTarget : IDisposable
         catch (DamagedFileException exception)
         {
             throw new BackupException(
-                $"This is not the key of the backups in {store.Place}, or their file {TargetNames.Header} is damaged.", exception);
+                $"This is not the key of the backups in {store.Place}, or both of their files {TargetNames.Header}* are damaged.",
+                exception);
         }
     }
 
     public static async Task<bool> ExistsAsync(ITargetStore store, CancellationToken cancellationToken) =>
-        await store.ReadAsync(TargetNames.Header, static (_, _) => Task.FromResult(""), cancellationToken) is not null;
+        await HasAsync(store, TargetNames.Header, cancellationToken) || await HasAsync(store, TargetNames.SpareHeader, cancellationToken);
 
     /// <summary>Begins a new target. It does nothing if there is one.</summary>
     public static async Task CreateAsync(ITargetStore store, BackupKey key, string network, int shards, CancellationToken cancellationToken)
     {
         await store.PrepareAsync(cancellationToken);
-        IBlobSource header = key.Encrypt(TargetNames.Header, Serialize(new TargetHeader(Format, network, shards)));
-        await store.AddAsync(TargetNames.Header, header, cancellationToken);
+        TargetHeader header = new(Format, network, shards, RandomNumberGenerator.GetBytes(IdBytes));
+        await store.AddAsync(TargetNames.Header, key.Encrypt(TargetNames.Header, Serialize(header)), cancellationToken);
         store.Sync();
+    }
+
+    /// <summary>Warns of a copy of the header that is damaged, and stores a missing one if <paramref name="mayAdd"/> is set.</summary>
+    public async Task CheckHeadersAsync(bool mayAdd, ProgressLog progress, CancellationToken cancellationToken)
+    {
+        foreach (string name in TargetNames.Headers)
+        {
+            try
+            {
+                using Spool? header = await ReadAsync(Store, _headerKey, name, ScratchFolder, cancellationToken);
+                if (header is null && mayAdd)
+                    await Store.AddAsync(name, _headerKey.Encrypt(name, Serialize(_header)), cancellationToken);
+            }
+            catch (DamagedFileException exception)
+            {
+                progress.Warn($"{exception.Message} The target has one other copy of it. Delete this one, and the next run stores it.");
+            }
+        }
     }
 
     /// <summary>Lists the numbers of the finished backups, the oldest first.</summary>
@@ -203,7 +223,7 @@ internal sealed class BackupTarget : IDisposable
     {
         try
         {
-            using Spool header = await ReadAsync(Store, _key, TargetNames.Header, ScratchFolder, cancellationToken)
+            using Spool header = await ReadHeaderAsync(Store, _headerKey, cancellationToken)
                 ?? throw new BackupException($"The target {Store.Place} has disappeared.");
         }
         catch (DamagedFileException exception)
@@ -217,6 +237,29 @@ internal sealed class BackupTarget : IDisposable
     private static Task<Spool?> ReadAsync(
         ITargetStore store, BackupKey key, string name, string? scratchFolder, CancellationToken cancellationToken) =>
         store.ReadAsync(name, (length, fill) => key.DecryptAsync(name, length, fill, scratchFolder), cancellationToken);
+
+    private static async Task<bool> HasAsync(ITargetStore store, string name, CancellationToken cancellationToken) =>
+        await store.ReadAsync(name, static (_, _) => Task.FromResult(""), cancellationToken) is not null;
+
+    /// <summary>Reads the first intact copy of the header. Returns null if both are missing.</summary>
+    private static async Task<Spool?> ReadHeaderAsync(ITargetStore store, BackupKey key, CancellationToken cancellationToken)
+    {
+        DamagedFileException? damage = null;
+        foreach (string name in TargetNames.Headers)
+        {
+            try
+            {
+                if (await ReadAsync(store, key, name, scratchFolder: null, cancellationToken) is { } header)
+                    return header;
+            }
+            catch (DamagedFileException exception)
+            {
+                damage = exception;
+            }
+        }
+
+        return damage is null ? null : throw damage;
+    }
 
     private static MemoryBlobSource Serialize<T>(T value) => new(JsonSerializer.SerializeToUtf8Bytes(value, BackupArchive.Json));
 

@@ -17,9 +17,11 @@ internal readonly record struct BlobCopy(string Hash, int Number)
 /// <summary>The names of a target's files, as docs/spec/backups.md lists them. Other files are ignored, and never deleted.</summary>
 internal static partial class TargetNames
 {
-    public const string Header = "walrus-backups";
+    public const string Header = "walrus-backups", SpareHeader = "walrus-backups.spare";
     public const string Lists = "lists/", Archives = "archives/", Absent = "absent/", Backups = "backups/";
     public const string Blobs = "blobs/", Damaged = "damaged/";
+
+    public static readonly string[] Headers = [Header, SpareHeader];
 
     public static readonly string[] Folders =
         [.. new[] { Lists, Archives, Absent, Backups, Blobs, Damaged }.Select(static folder => folder.TrimEnd('/'))];

@@ -61,6 +61,38 @@ public sealed class BackupTargetTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_files_of_another_target_with_the_same_key_are_refused()
+    {
+        await using MadeUpTarget other = await MadeUpTarget.CreateAsync();
+        await Task.WhenAll(_made.AddAsync(1, day: 9, [1]), other.AddAsync(1, day: 0, [2]));
+        string archive = TargetNames.Of(TargetNames.Archives, 1);
+
+        File.Copy(other.PathOf(archive), _made.PathOf(archive), overwrite: true);
+
+        await Assert.ThrowsAsync<DamagedFileException>(() => Target.OpenArchiveAsync(1, Cancel));
+        Assert.NotEqual(other.CopyOf(1), _made.CopyOf(1));
+    }
+
+    [Fact]
+    public async Task A_damaged_header_costs_nothing_and_is_stored_again_once_it_is_deleted()
+    {
+        await _made.AddAsync(1, day: 0, [1]);
+        await Target.CheckHeadersAsync(mayAdd: true, _made.Progress, Cancel);
+        foreach (string name in TargetNames.Headers)
+        {
+            _made.FlipBit(name, ^1);
+
+            BackupTarget opened = await BackupTarget.OpenAsync(Target.Store, new BackupKey(MadeUpTarget.Key), Cancel);
+
+            CheckResult check = await new TargetCheck(opened, _made.Progress).RunAsync(Cancel);
+            Assert.Equal((1L, 0L), (check.Blobs, check.Damaged));
+            File.Delete(_made.PathOf(name));
+            Assert.True(await BackupTarget.ExistsAsync(Target.Store, Cancel));
+            await opened.CheckHeadersAsync(mayAdd: true, _made.Progress, Cancel);
+        }
+    }
+
+    [Fact]
     public async Task A_target_that_has_disappeared_is_not_mistaken_for_missing_files()
     {
         await _made.AddAsync(1, day: 0, [1]);

@@ -101,7 +101,7 @@ public sealed class BackupProgramTests(ITestOutputHelper output) : IAsyncDisposa
         await PassHoursAsync(2);
         await _site.BackUpAsync("--keep", "1h");
         CheckResult last = await _site.VerifyAsync();
-        Assert.Equal(1 + 3 * last.Backups + last.Blobs, _site.Files.Length);
+        Assert.Equal(2 + 3 * last.Backups + last.Blobs, _site.Files.Length);
     }
 
     private async Task PassHoursAsync(int hours)
