@@ -119,9 +119,11 @@ internal sealed class BackupRun(
             MayBeDrill = LastRestore is { ReplacesOriginal: false },
         };
         IEnumerable<ListedBlob> absent = index.ListAbsent().Select(static known => known.Blob);
+        string absentName = TargetNames.Of(TargetNames.Absent, number), archiveName = TargetNames.Of(TargetNames.Archives, number);
         if (backup.Absent > 0)
-            await target.AddListAsync(TargetNames.Of(TargetNames.Absent, number), absent, cancellationToken);
-        await target.AddAsync(TargetNames.Of(TargetNames.Archives, number), new FileBlobSource(archive.SafeFileHandle), cancellationToken);
+            await target.RequireAddedAsync(absentName, await target.AddListAsync(absentName, absent, cancellationToken), cancellationToken);
+        bool isAdded = await target.AddAsync(archiveName, new FileBlobSource(archive.SafeFileHandle), cancellationToken);
+        await target.RequireAddedAsync(archiveName, isAdded, cancellationToken);
 
         // A later backup may have been followed by a pruning that took this run for abandoned.
         await hold.RenewAsync(lastRow: null, cancellationToken);

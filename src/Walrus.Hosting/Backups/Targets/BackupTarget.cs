@@ -210,11 +210,27 @@ internal sealed class BackupTarget : IDisposable
         return await AddAsync(name, new FileBlobSource(list.SafeFileHandle), cancellationToken);
     }
 
+    /// <summary>
+    /// Throws if the name of a run's own file was taken by something else. It is also taken if the answer to an earlier attempt was lost.
+    /// </summary>
+    public async Task RequireAddedAsync(string name, bool isAdded, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using Spool? found = isAdded ? null : await RequireAsync(name, cancellationToken);
+        }
+        catch (DamagedFileException exception)
+        {
+            throw new BackupException($"Something else has written {name} in {Store.Place}, so this backup is given up.", exception);
+        }
+    }
+
     /// <summary>Makes a backup visible, after everything that it needs has become durable.</summary>
     public async Task FinishAsync(StoredBackup backup, CancellationToken cancellationToken)
     {
         Store.Sync();
-        await AddAsync(TargetNames.Of(TargetNames.Backups, backup.Number), Serialize(backup), cancellationToken);
+        string name = TargetNames.Of(TargetNames.Backups, backup.Number);
+        await RequireAddedAsync(name, await AddAsync(name, Serialize(backup), cancellationToken), cancellationToken);
         Store.Sync();
     }
 

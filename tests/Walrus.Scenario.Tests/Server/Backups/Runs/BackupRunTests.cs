@@ -188,6 +188,22 @@ public sealed class BackupRunTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_run_whose_own_file_is_taken_by_something_else_is_not_reported_as_complete()
+    {
+        await _site.BackUpAsync("--init");
+        foreach (string folder in new[] { TargetNames.Archives, TargetNames.Backups })
+        {
+            using HookedStore store = new(_site.Place, name => name.StartsWith(folder, StringComparison.Ordinal)
+                ? File.WriteAllTextAsync(Path.Combine(_site.Place, name), "foreign", Cancel)
+                : Task.CompletedTask);
+
+            BackupException failure = await Assert.ThrowsAsync<BackupException>(() => _site.BackUpThroughAsync(store));
+
+            Assert.StartsWith($"Something else has written {folder}", failure.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
     public async Task A_damaged_or_missing_copy_is_named_and_stored_again_without_overwriting()
     {
         BlobId[] blobs = await _site.PutManyAsync("photo", 3);
