@@ -2,6 +2,7 @@ using Walrus.Client.S3;
 using Walrus.Core.Encoding;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Backups.Targets;
+using Walrus.Scenario.Tests.Server.Backups.Restoring;
 using Walrus.Support.Servers;
 using Walrus.Support.Stores;
 using static Walrus.Scenario.Tests.Server.Backups.Runs.BackedUpNetwork;
@@ -50,7 +51,7 @@ public sealed class BucketTargetTests : IAsyncDisposable
 
     [Fact]
     [Needs(Tool.Minio)]
-    public async Task MinIO_keeps_the_backups_in_a_bucket_with_Object_Lock()
+    public async Task MinIO_keeps_the_backups_in_a_bucket_with_Object_Lock_and_gives_the_server_back()
     {
         await using MinioServer minio = await MinioServer.StartAsync();
         await _site.StartAsync();
@@ -58,7 +59,18 @@ public sealed class BucketTargetTests : IAsyncDisposable
         await minio.RunClientAsync("retention", "set", "--default", "compliance", "1d", "test/vault");
         _site.Variables["AWS_REGION"] = MinioServer.Region;
 
-        await RunAsync(minio.Url, MinioServer.Root, await minio.CreateKeyAsync(AddOnly));
+        (string, string) adding = await minio.CreateKeyAsync(AddOnly);
+        await RunAsync(minio.Url, MinioServer.Root, adding);
+
+        Use(minio.Url, adding);
+        byte[] inParts = Bytes.Random(seed: 2000, 9 << 20);
+        await _site.Network.PutAsync("/private/film", inParts);
+        await _site.BackUpAsync();
+        await _site.Network.StopAsync();
+        Directory.Delete(_site.Network.Data, recursive: true);
+        await new TargetOperator(_site.Place, _site.KeyFile) { Settings = _site.Variables! }.RestoreAsync([.. _site.Network.Arguments]);
+        await _site.Network.StartAsync();
+        await _site.Network.AssertReadsAsync([new("/private/film", inParts), new("/private/photo0", Bytes.Random(seed: 1, Large))]);
     }
 
     private void Use(Uri endpoint, (string Id, string Secret) key) =>
