@@ -403,6 +403,10 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
             Keep(await state.SetOtherEventsAsideAsync(Options.DataFolder, Aside, store, cancellationToken));
         Keep(await store.BeginRestoreAsync(hasLedger ? Aside : null, cancellationToken));
 
+        // A target has every blob, so the server must not wait for the disks that a surviving data folder remembers.
+        if (request.Refill is not null && Options is { Disks: not null, Data.Disks: { } record } && File.Exists(record))
+            PortableFile.Move(record, Keep($"{record}.{Aside}")!);
+
         await using ILedgerJournal journal = store.OpenJournal();
         await AppendRecordsAsync(journal, cancellationToken);
         Progress.Report($"Restoring the ledger's snapshot", cancellationToken);

@@ -4,7 +4,6 @@ using Walrus.Client.Text;
 using Walrus.Core.Files;
 using Walrus.Hosting.Backups.Targets;
 using Walrus.Hosting.Disks;
-using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Serving;
 using Walrus.Hosting.Stores;
@@ -64,7 +63,13 @@ internal sealed class TargetRestore(RestoreRequest request, IConfiguration confi
         if (LedgerStore.Of(Options) is not { } store || await store.FindNoteAsync(cancellationToken) is not { Refill: { } state })
             return null;
         bool isSameBackup = state.Network == target.Network && (number ?? state.Backup) == state.Backup;
-        return isSameBackup && !(state.IsFinished && request.Replaces) ? state : null;
+        if (!isSameBackup || (state.IsFinished && request.Replaces))
+            return null;
+
+        // A restore that ended long ago must not pass for that of the newest backup.
+        bool isOutdated = number is null && state is { IsFinished: true, Lost.IsEmpty: true }
+            && (await target.ListBackupsAsync(cancellationToken)).LastOrDefault() != state.Backup;
+        return isOutdated ? null : state;
     }
 
     private async Task<StoredBackup> ChooseBackupAsync(CancellationToken cancellationToken)
@@ -135,7 +140,7 @@ internal sealed class TargetRestore(RestoreRequest request, IConfiguration confi
         if (served is not null && Options is { IsCluster: false, Disks: null })
             throw Restore.Refuse($"Name the new disks with --disks. The old server had {HumanText.Count(served.Disks.Length, "disk")}.");
         if (Options.Disks is not null)
-            new DiskSearch(Options with { Dev = Options.Dev && served is null }, DiskRecord.Read(Options.DataFolder!).Disks).Run();
+            new DiskSearch(Options with { Dev = Options.Dev && served is null }, []).Run();
     }
 
     private async Task<bool> AgreeAsync(RestorePlan plan, StoredBackup backup)

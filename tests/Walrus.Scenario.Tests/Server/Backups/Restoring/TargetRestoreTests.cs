@@ -4,6 +4,7 @@ using Walrus.Client.Json;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Backups.Targets;
 using Walrus.Hosting.Files;
+using Walrus.Hosting.Hardware;
 using Walrus.Network.Support.Server;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Operations.Time;
@@ -125,6 +126,27 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
         Assert.Equal(0, (await machine.Commands.TryPruneAsync(machine.Options)).ExitCode);
         Assert.Equal(0, (await machine.Commands.TryBackUpAsync(machine.Options)).ExitCode);
         Assert.Contains("goes back to backup 3 of", (await later.RestoreAsync(plan)).Error);
+    }
+
+    [Fact]
+    public async Task A_data_folder_that_has_survived_all_its_disks_is_restored_onto_blank_ones()
+    {
+        await using BlankMachine machine = new(lost, disks: 4), repaired = new(lost, disks: 2);
+        await machine.Commands.RestoreAsync([.. machine.Options, "--take-over"]);
+        await machine.Site.RestartAsync();
+        Assert.Equal(0, (await machine.Commands.TryBackUpAsync(machine.Options)).ExitCode);
+        await machine.Site.StopAsync();
+        foreach (SimulatedDisk disk in machine.Site.Disks.All)
+            Directory.Delete(DiskFolders.Slivers(disk.Folder), recursive: true);
+        Directory.Move(machine.Site.Folder.Root, repaired.Site.Folder.Root);
+        TargetOperator commands = repaired.Commands with { Target = machine.Target };
+
+        (await commands.TryRestoreAsync(repaired.Options)).WasRefused("With --replace");
+        CommandRun run = await commands.RestoreAsync([.. repaired.Options, "--replace"]);
+
+        Assert.Contains("goes back to backup 2 of", run.Error, StringComparison.Ordinal);
+        await repaired.Site.RestartAsync();
+        await lost.VerifyAsync(repaired.Gateway, repaired.Site.Root);
     }
 
     [Fact]
