@@ -402,16 +402,26 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
         if (Options.DataFolder is not null)
             Keep(await state.SetOtherEventsAsideAsync(Options.DataFolder, Aside, store, cancellationToken));
         Keep(await store.BeginRestoreAsync(hasLedger ? Aside : null, cancellationToken));
-
-        // A target has every blob, so the server must not wait for the disks that a surviving data folder remembers.
-        if (request.Refill is not null && Options is { Disks: not null, Data.Disks: { } record } && File.Exists(record))
-            PortableFile.Move(record, Keep($"{record}.{Aside}")!);
+        if (request.Refill is not null)
+            await ForgetDisksAsync(cancellationToken);
 
         await using ILedgerJournal journal = store.OpenJournal();
         await AppendRecordsAsync(journal, cancellationToken);
         Progress.Report($"Restoring the ledger's snapshot", cancellationToken);
         if (Options.DataFolder is not null)
             await state.InstallAsync(Options.DataFolder, journal, cancellationToken);
+    }
+
+    /// <summary>A target has every blob, so the server must not wait for the disks that a surviving data folder remembers.</summary>
+    private async Task ForgetDisksAsync(CancellationToken cancellationToken)
+    {
+        if (Options is not { Disks: not null, Data: { } data } || !File.Exists(data.Disks))
+            return;
+
+        // That record is also the proof that the remaining disks belong to this folder.
+        if (!(await new LedgerTraces(Options).ReadAsync(cancellationToken)).Any(_takeover.IsOfAnotherFolder))
+            data.TookOver.Set();
+        PortableFile.Move(data.Disks, Keep($"{data.Disks}.{Aside}")!);
     }
 
     private async Task AppendRecordsAsync(ILedgerJournal journal, CancellationToken cancellationToken)

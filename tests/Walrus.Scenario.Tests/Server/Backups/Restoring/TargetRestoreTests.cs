@@ -129,7 +129,7 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
     }
 
     [Fact]
-    public async Task A_data_folder_that_has_survived_all_its_disks_is_restored_onto_blank_ones()
+    public async Task A_data_folder_that_has_survived_all_its_disks_is_restored_onto_blank_ones_and_again_onto_its_own()
     {
         await using BlankMachine machine = new(lost, disks: 4), repaired = new(lost, disks: 2);
         await machine.Commands.RestoreAsync([.. machine.Options, "--take-over"]);
@@ -145,6 +145,7 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
         CommandRun run = await commands.RestoreAsync([.. repaired.Options, "--replace"]);
 
         Assert.Contains("goes back to backup 2 of", run.Error, StringComparison.Ordinal);
+        await commands.RestoreAsync([.. repaired.Options, "--replace", "--discard-newer"]);
         await repaired.Site.RestartAsync();
         await lost.VerifyAsync(repaired.Gateway, repaired.Site.Root);
     }
