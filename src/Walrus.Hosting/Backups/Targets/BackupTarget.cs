@@ -8,8 +8,8 @@ using Walrus.Core.Parameters;
 
 namespace Walrus.Hosting.Backups.Targets;
 
-/// <summary>Says whose backups a target has.</summary>
-internal sealed record TargetHeader(int Format, string Network, int Shards);
+/// <summary>Says whose backups a target has. No other file can be read without it, so a target has it twice.</summary>
+internal sealed record TargetHeader(int Format, string Network, int Shards, byte[] Id);
 
 /// <summary>
 /// A backup whose run has finished. Later ones have higher numbers. <c>Blobs</c> and <c>Bytes</c> count its list, of which the run could
@@ -18,6 +18,12 @@ internal sealed record TargetHeader(int Format, string Network, int Shards);
 internal sealed record StoredBackup(long Number, DateTimeOffset Taken, long Blobs, long Bytes, long Absent, long Lost)
 {
     public bool IsComplete => Lost == 0;
+
+    /// <summary>When its server's ledger was last restored, if ever. This tells the servers of one network apart.</summary>
+    public DateTimeOffset? Restored { get; init; }
+
+    /// <summary>Whether its server was restored, and nobody had said that it replaces the old one.</summary>
+    public bool MayBeDrill { get; init; }
 }
 
 /// <summary>
@@ -29,20 +35,21 @@ internal sealed class BackupTarget : IDisposable
 {
     public const int Format = 1;
 
-    private const int HashBytes = 16, BufferBytes = 64 << 10;
+    private const int HashBytes = 16, IdBytes = 16, BufferBytes = 64 << 10;
 
-    private readonly BackupKey _key;
+    private readonly TargetHeader _header;
+    private readonly BackupKey _headerKey, _key;
     private readonly byte[] _namingKey;
 
     private BackupTarget(ITargetStore store, BackupKey key, TargetHeader header)
     {
-        (Store, _key, Network) = (store, key, header.Network);
-        (_namingKey, Parameters) = (key.DeriveNamingKey(header.Network), new RedStuffParameters(header.Shards));
+        (Store, _header, _headerKey, _key) = (store, header, key, key.Within(header.Id));
+        (_namingKey, Parameters) = (_key.DeriveNamingKey(), new RedStuffParameters(header.Shards));
     }
 
     public ITargetStore Store { get; }
 
-    public string Network { get; }
+    public string Network => _header.Network;
 
     public RedStuffParameters Parameters { get; }
 
@@ -65,7 +72,7 @@ internal sealed class BackupTarget : IDisposable
     {
         try
         {
-            using Spool header = await ReadAsync(store, key, TargetNames.Header, scratchFolder: null, cancellationToken)
+            using Spool header = await ReadHeaderAsync(store, key, cancellationToken)
                 ?? throw new BackupException($"There are no backups in {store.Place}. Check the name, and that its disk is mounted.");
             return Parse<TargetHeader>(header) is { Format: Format } known
                 ? new BackupTarget(store, key, known)
@@ -74,20 +81,39 @@ internal sealed class BackupTarget : IDisposable
         catch (DamagedFileException exception)
         {
             throw new BackupException(
-                $"This is not the key of the backups in {store.Place}, or their file {TargetNames.Header} is damaged.", exception);
+                $"This is not the key of the backups in {store.Place}, or both of their files {TargetNames.Header}* are damaged.",
+                exception);
         }
     }
 
     public static async Task<bool> ExistsAsync(ITargetStore store, CancellationToken cancellationToken) =>
-        await store.ReadAsync(TargetNames.Header, static (_, _) => Task.FromResult(""), cancellationToken) is not null;
+        await HasAsync(store, TargetNames.Header, cancellationToken) || await HasAsync(store, TargetNames.SpareHeader, cancellationToken);
 
     /// <summary>Begins a new target. It does nothing if there is one.</summary>
     public static async Task CreateAsync(ITargetStore store, BackupKey key, string network, int shards, CancellationToken cancellationToken)
     {
         await store.PrepareAsync(cancellationToken);
-        IBlobSource header = key.Encrypt(TargetNames.Header, Serialize(new TargetHeader(Format, network, shards)));
-        await store.AddAsync(TargetNames.Header, header, cancellationToken);
+        TargetHeader header = new(Format, network, shards, RandomNumberGenerator.GetBytes(IdBytes));
+        await store.AddAsync(TargetNames.Header, key.Encrypt(TargetNames.Header, Serialize(header)), cancellationToken);
         store.Sync();
+    }
+
+    /// <summary>Warns of a copy of the header that is damaged, and stores a missing one if <paramref name="mayAdd"/> is set.</summary>
+    public async Task CheckHeadersAsync(bool mayAdd, ProgressLog progress, CancellationToken cancellationToken)
+    {
+        foreach (string name in TargetNames.Headers)
+        {
+            try
+            {
+                using Spool? header = await ReadAsync(Store, _headerKey, name, ScratchFolder, cancellationToken);
+                if (header is null && mayAdd)
+                    await Store.AddAsync(name, _headerKey.Encrypt(name, Serialize(_header)), cancellationToken);
+            }
+            catch (DamagedFileException exception)
+            {
+                progress.Warn($"{exception.Message} The target has one other copy of it. Delete this one, and the next run stores it.");
+            }
+        }
     }
 
     /// <summary>Lists the numbers of the finished backups, the oldest first.</summary>
@@ -184,11 +210,27 @@ internal sealed class BackupTarget : IDisposable
         return await AddAsync(name, new FileBlobSource(list.SafeFileHandle), cancellationToken);
     }
 
+    /// <summary>
+    /// Throws if the name of a run's own file was taken by something else. It is also taken if the answer to an earlier attempt was lost.
+    /// </summary>
+    public async Task RequireAddedAsync(string name, bool isAdded, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using Spool? found = isAdded ? null : await RequireAsync(name, cancellationToken);
+        }
+        catch (DamagedFileException exception)
+        {
+            throw new BackupException($"Something else has written {name} in {Store.Place}, so this backup is given up.", exception);
+        }
+    }
+
     /// <summary>Makes a backup visible, after everything that it needs has become durable.</summary>
     public async Task FinishAsync(StoredBackup backup, CancellationToken cancellationToken)
     {
         Store.Sync();
-        await AddAsync(TargetNames.Of(TargetNames.Backups, backup.Number), Serialize(backup), cancellationToken);
+        string name = TargetNames.Of(TargetNames.Backups, backup.Number);
+        await RequireAddedAsync(name, await AddAsync(name, Serialize(backup), cancellationToken), cancellationToken);
         Store.Sync();
     }
 
@@ -197,7 +239,7 @@ internal sealed class BackupTarget : IDisposable
     {
         try
         {
-            using Spool header = await ReadAsync(Store, _key, TargetNames.Header, ScratchFolder, cancellationToken)
+            using Spool header = await ReadHeaderAsync(Store, _headerKey, cancellationToken)
                 ?? throw new BackupException($"The target {Store.Place} has disappeared.");
         }
         catch (DamagedFileException exception)
@@ -211,6 +253,29 @@ internal sealed class BackupTarget : IDisposable
     private static Task<Spool?> ReadAsync(
         ITargetStore store, BackupKey key, string name, string? scratchFolder, CancellationToken cancellationToken) =>
         store.ReadAsync(name, (length, fill) => key.DecryptAsync(name, length, fill, scratchFolder), cancellationToken);
+
+    private static async Task<bool> HasAsync(ITargetStore store, string name, CancellationToken cancellationToken) =>
+        await store.ReadAsync(name, static (_, _) => Task.FromResult(""), cancellationToken) is not null;
+
+    /// <summary>Reads the first intact copy of the header. Returns null if both are missing.</summary>
+    private static async Task<Spool?> ReadHeaderAsync(ITargetStore store, BackupKey key, CancellationToken cancellationToken)
+    {
+        DamagedFileException? damage = null;
+        foreach (string name in TargetNames.Headers)
+        {
+            try
+            {
+                if (await ReadAsync(store, key, name, scratchFolder: null, cancellationToken) is { } header)
+                    return header;
+            }
+            catch (DamagedFileException exception)
+            {
+                damage = exception;
+            }
+        }
+
+        return damage is null ? null : throw damage;
+    }
 
     private static MemoryBlobSource Serialize<T>(T value) => new(JsonSerializer.SerializeToUtf8Bytes(value, BackupArchive.Json));
 
