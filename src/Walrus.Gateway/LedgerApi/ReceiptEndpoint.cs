@@ -5,7 +5,6 @@ using Walrus.Client.Http;
 using Walrus.Client.Json;
 using Walrus.Gateway.Http;
 using Walrus.Ledger.Transactions;
-using Walrus.Runtime.Http;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Replica;
 

@@ -3,7 +3,6 @@ using System.Reflection;
 using Walrus.Grains.Nodes;
 using Walrus.Node.Lifecycle;
 using Walrus.Runtime.Contracts;
-using Walrus.Runtime.Nodes;
 
 namespace Walrus.Network.Tests.Grains.Upgrades;
 

@@ -3,7 +3,6 @@ using Walrus.Client.S3;
 using Walrus.Core.Identifiers;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Support.Stores;
-using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.Server.Backups.Restoring;
 
