@@ -28,7 +28,7 @@ public sealed class KeyboardTests(Browser browser, Network network)
         await window.Page.Locator(".grid thead a").Last.PressAsync("ArrowDown");
         await Expect(window.Page.Locator(".grid tbody tr").First.Locator(".cell").Last).ToBeFocusedAsync();
         await window.Page.Keyboard.PressAsync("Enter");
-        await Expect(window.Page.Locator(".title p")).ToHaveTextAsync("This is the current epoch.");
+        await Expect(window.Page.GetByText("This is the current epoch.")).ToBeVisibleAsync();
     }
 
     [Fact]
