@@ -32,8 +32,8 @@ internal static class SqliteDatabases
         }
     }
 
-    private static bool IsSqlite(IConfigurationSection section) =>
-        section["ProviderType"] == "AdoNet" && section["Invariant"] is Invariant or SqliteGrainStorageProvider.Invariant;
+    private static bool IsSqlite(IConfigurationSection section) => section["ProviderType"] == SqliteGrainStorageProvider.ProviderType
+        || (section["ProviderType"] == "AdoNet" && section["Invariant"] is Invariant or SqliteGrainStorageProvider.Invariant);
 
     private static void Prepare(IConfigurationSection section, string connectionString)
     {
