@@ -71,7 +71,12 @@ public sealed class ClusterLoneFileTests(Networks networks)
         await woken.WaitAsync(Cancel);
     }
 
-    private static Task<WalrusNetwork> StartAsync(string connection) => WalrusNetwork.StartAsync(
-        new() { Nodes = 4, Shards = 10, NodeCapacity = 4L << 30, S3Connection = connection, S3Settings = new(
-            ) { InlinesLoneFiles = true } });
+    private static Task<WalrusNetwork> StartAsync(string connection) => WalrusNetwork.StartAsync(new()
+    {
+        Nodes = 4,
+        Shards = 10,
+        NodeCapacity = 4L << 30,
+        S3Connection = connection,
+        S3Settings = new() { InlinesLoneFiles = true },
+    });
 }
