@@ -14,7 +14,7 @@ public sealed class WalInputTests
         Assert.All(Vectors.Printed, static amount => Assert.Equal(amount.Text, HumanText.Wal(amount.Value)));
 
     [Fact]
-    public void What_is_printed_can_be_typed() =>
+    public void Printed_amounts_parse_exactly() =>
         Assert.All(Vectors.Printed.Concat(Vectors.Typed), static amount => Assert.Equal(amount.Value, Parse(amount.Text)));
 
     [Fact]
