@@ -120,7 +120,11 @@ internal sealed partial class BackupCommands
         if (Environment.IsPrivilegedProcess && OperatingSystem.IsLinux())
             yield return "The files belong to root. If the server runs as another user, run chown -R on the data folder and the disks.";
         if (!note.ReplacesOriginal)
-            yield return "This server may be a drill, so its backups prune nothing. If it replaces the old one, add --take-over to one.";
+        {
+            yield return "This server may be a drill, so it sends no events or messages, and its backups prune nothing. "
+                + "If it replaces the old one, add --take-over to a backup.";
+        }
+
         if (note.Refill!.Lost is { IsEmpty: false } lost)
         {
             yield return $"Error: The target lacks {HumanText.Count(lost.Count, "blob")}, or has only damaged copies. `walrus s3 verify` "

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Runtime.GrainDirectory;
 using Walrus.Client.Health;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Placement;
@@ -16,8 +17,8 @@ namespace Walrus.S3.Notifications;
 /// events undelivered.
 /// </summary>
 internal sealed partial class WebhookDriver(
-    CatalogDatabase catalog, WebhookClient client, IGrainFactory grains, NetworkClock clock, ILogger<WebhookDriver> logger,
-    IGrainDirectoryCache? addresses = null) : IWakingJob, IHostedService
+    CatalogDatabase catalog, WebhookClient client, IGrainFactory grains, NetworkClock clock, RestoreHold restore,
+    ILogger<WebhookDriver> logger, IGrainDirectoryCache? addresses = null) : IWakingJob, IHostedService
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
@@ -50,6 +51,8 @@ internal sealed partial class WebhookDriver(
 
     public Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
+        if (restore.MayBeDrill && !_woken.IsEmpty)
+            return Task.FromResult(StepResult.FailedIf(RestoreHold.ExplainDrill("The events for webhooks")));
         foreach (string target in _woken.Keys)
         {
             if (_busy.TryAdd(target, true))

@@ -21,6 +21,8 @@ internal sealed class RestoreWatch(LedgerStore store, RestoreHold hold, NeededBl
 
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
+    private bool IsUndecided => hold.IsOn || hold.MayBeDrill;
+
     public static void AddTo(IServiceCollection services, ServerOptions options)
     {
         if (LedgerStore.Of(options) is not { } store)
@@ -43,9 +45,9 @@ internal sealed class RestoreWatch(LedgerStore store, RestoreHold hold, NeededBl
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
-        if (hold.IsOn)
+        if (IsUndecided)
             await ReadAsync(cancellationToken);
-        return hold.IsOn ? StepResult.Done : StepResult.Finished;
+        return IsUndecided ? StepResult.Done : StepResult.Finished;
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -60,7 +62,9 @@ internal sealed class RestoreWatch(LedgerStore store, RestoreHold hold, NeededBl
 
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
-        RefillState? state = _state = (await store.FindNoteAsync(cancellationToken))?.Refill;
+        RestoreNote? note = await store.FindNoteAsync(cancellationToken);
+        RefillState? state = _state = note?.Refill;
+        hold.MayBeDrill = note is { Refill: not null, ReplacesOriginal: false };
         if (state is { IsFinished: false })
         {
             hold.Begin();

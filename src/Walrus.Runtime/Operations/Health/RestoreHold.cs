@@ -10,9 +10,23 @@ namespace Walrus.Runtime.Operations.Health;
 internal sealed class RestoreHold
 {
     private volatile FrozenSet<BlobId> _lost = [];
-    private volatile bool _isOn;
+    private volatile bool _isOn, _mayBeDrill;
 
     public bool IsOn => _isOn;
+
+    /// <summary>
+    /// Whether the restored server may be a drill, beside which the real one still runs. It has the real server's webhooks and receiver of
+    /// messages, so it sends them nothing.
+    /// </summary>
+    public bool MayBeDrill
+    {
+        get => _mayBeDrill;
+        set => _mayBeDrill = value;
+    }
+
+    /// <summary>Says why a server that may be a drill holds something back, and how to end that.</summary>
+    public static string ExplainDrill(string held) => $"{held} are held back, because this restored server may be a drill. "
+        + "If it replaces the old one, run `walrus backup --to` once with --take-over.";
 
     public void Begin() => _isOn = true;
 

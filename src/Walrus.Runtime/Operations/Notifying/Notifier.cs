@@ -17,7 +17,7 @@ namespace Walrus.Runtime.Operations.Notifying;
 /// </summary>
 internal sealed partial class Notifier(
     NotifySettings settings, NoticeTimes times, NoticeBook book, NoticeFile file, MessageSender sender, NetworkSurvey survey,
-    ProcessIdentity identity, NetworkClock clock, IHostApplicationLifetime lifetime, ILogger<Notifier> logger) : IJob
+    ProcessIdentity identity, NetworkClock clock, RestoreHold restore, IHostApplicationLifetime lifetime, ILogger<Notifier> logger) : IJob
 {
     private const int MaxDoublings = 4;
 
@@ -50,6 +50,8 @@ internal sealed partial class Notifier(
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {
+        if (restore.MayBeDrill)
+            return StepResult.FailedIf(RestoreHold.ExplainDrill("The messages for --notify-url"));
         Load();
         ProcessStatusBody[] processes = await survey.ListReportsAsync();
         book.Merge(processes.SelectMany(static process => process.Notices?.Notices ?? []));

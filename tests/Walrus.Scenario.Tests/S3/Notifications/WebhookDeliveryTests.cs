@@ -1,9 +1,11 @@
 using System.Text;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Health;
 using Walrus.Client.S3;
 using Walrus.Network.Support.S3;
 using Walrus.Network.Support.S3.Notifications;
 using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Catalog;
@@ -45,6 +47,27 @@ public sealed class WebhookDeliveryTests(Networks networks)
         Assert.Equal(20, sizes.Count);
         Assert.All(sizes, static key => Assert.Equal([0, 1, 2], key.Distinct()));
         Assert.All(sizes, static key => Assert.Equal(key.Order(), key));
+    }
+
+    [Fact]
+    public async Task A_server_that_may_be_a_drill_keeps_its_events_until_it_has_taken_over()
+    {
+        using WebhookTarget target = await WebhookTarget.StartAsync();
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite, target);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).NotifyAsync(Rule());
+        await bucket.UntilDeliveredAsync();
+        int requests = target.Requests;
+        RestoreHold restore = network.Services(0).GetRequiredService<RestoreHold>();
+        JobRegistry jobs = network.Services(0).GetRequiredService<JobRegistry>();
+        restore.MayBeDrill = true;
+
+        await bucket.PutAsync("file", [1]);
+        await Until("the job says why it waits", () => jobs.List().Any(static job => $"{job.Failure}".Contains("may be a drill")));
+        Assert.Equal(requests, target.Requests);
+
+        restore.MayBeDrill = false;
+        await bucket.UntilDeliveredAsync();
+        Assert.Contains(target.Accepted, static one => one.Key == "file");
     }
 
     [Fact]

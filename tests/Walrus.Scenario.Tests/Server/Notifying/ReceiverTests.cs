@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Network.Support.Server;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Support.Servers;
 
@@ -170,6 +171,22 @@ public sealed class ReceiverTests : IAsyncDisposable
 
         Assert.Equal(["node-1 is stopped"], _receiver.Titles());
         Assert.Single(_server.Log, static line => line.Contains("notices.json cannot be written", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_server_that_may_be_a_drill_sends_no_message_until_it_has_taken_over()
+    {
+        await _receiver.SetModeAsync(TargetMode.Responding);
+        await StartAsync(_receiver.Url);
+        RestoreHold restore = _server.Services.GetRequiredService<RestoreHold>();
+        restore.MayBeDrill = true;
+        await _server.Gateway.SwitchNodeAsync(1, "stop");
+
+        await WaitForFailureAsync("may be a drill");
+        Assert.Equal(0, _receiver.Requests);
+
+        restore.MayBeDrill = false;
+        await Until("the message has arrived", () => _receiver.Titles().Contains("node-1 is stopped"));
     }
 
     [Fact]

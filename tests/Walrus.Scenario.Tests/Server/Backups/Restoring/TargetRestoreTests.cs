@@ -7,6 +7,7 @@ using Walrus.Hosting.Files;
 using Walrus.Hosting.Hardware;
 using Walrus.Network.Support.Server;
 using Walrus.Runtime.Contracts;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Scenario.Tests.Server.Recovery;
@@ -117,12 +118,15 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
         await machine.Commands.RestoreAsync(machine.Options);
         await machine.Site.RestartAsync();
 
+        RestoreHold hold = machine.Site.Server.Services.GetRequiredService<RestoreHold>();
+        Assert.True(hold.MayBeDrill);
         (await machine.Commands.TryPruneAsync(machine.Options)).WasRefused("may be a drill");
         Assert.Contains("complete; its server was restored", (await machine.Commands.TryBackUpAsync(machine.Options)).Out);
         (await later.TryRestoreAsync(plan)).WasRefused("Name the backup that you want with --backup");
         Assert.Contains("goes back to backup 1 of", (await later.RestoreAsync([.. plan, "--backup", "1"])).Error);
 
         Assert.Equal(0, (await machine.Commands.TryPruneAsync([.. machine.Options, "--take-over"])).ExitCode);
+        await Until("the running server knows that it is no drill", () => !hold.MayBeDrill);
         Assert.Equal(0, (await machine.Commands.TryPruneAsync(machine.Options)).ExitCode);
         Assert.Equal(0, (await machine.Commands.TryBackUpAsync(machine.Options)).ExitCode);
         Assert.Contains("goes back to backup 3 of", (await later.RestoreAsync(plan)).Error);
