@@ -3,6 +3,7 @@ using System.Text;
 using Walrus.Client.Files;
 using Walrus.Core.Bcs;
 using Walrus.Core.Signatures;
+using Walrus.Hosting.Growth;
 using Walrus.Hosting.Serving;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
@@ -17,13 +18,14 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
     /// <summary>Whether the settings come from the disks. They are then newer than those of a data folder that was put back.</summary>
     public bool HasCurrentSettings { get; set; }
 
-    /// <summary>Reads the keys, the operator's notes and the settings. The result is empty if the folder does not exist.</summary>
+    /// <summary>Reads the keys, the notes and the settings. The result is empty if the folder does not exist.</summary>
     public static KeyFiles Read(string? folder)
     {
         KeyFiles keys = [];
         if (!Directory.Exists(folder))
             return keys;
-        foreach (string file in Directory.GetFiles(folder, "*.key").Concat(Directory.GetFiles(folder, $"*{OperatorNote.Extension}")))
+        string[] notes = [.. Directory.GetFiles(folder, $"*{OperatorNote.Extension}"), .. new NodeNotes(folder).ListFiles()];
+        foreach (string file in Directory.GetFiles(folder, "*.key").Concat(notes))
             keys[Path.GetFileName(file)] = File.ReadAllBytes(file);
 
         // Skip a damaged settings file. Otherwise it could replace the intact settings that are saved on the sliver disks for recovery.

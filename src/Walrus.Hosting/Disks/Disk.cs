@@ -82,7 +82,7 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     public string? WriteError => FindFirst(static tenant => tenant.IsInService ? tenant.Part.WriteError : null);
 
     /// <summary>The bytes that still have to move to other disks.</summary>
-    public long LeavingBytes => Tenants.Where(static tenant => tenant.Part.IsLeaving).Sum(static tenant => tenant.StoredBytes);
+    public long LeavingBytes => Tenants.Where(tenant => tenant.Part.IsLeaving || !isListed).Sum(static tenant => tenant.StoredBytes);
 
     public string State => this switch
     {
@@ -101,7 +101,7 @@ internal sealed class Disk(KnownDisk known, bool isListed, IDiskHardware hardwar
     /// <summary>Releases an unlisted disk once its blobs have been moved or, if the disk was unreadable, rebuilt.</summary>
     public void ReleaseIfDone(bool nodesAreWhole)
     {
-        bool isUnused = !isListed && !Tenants.Exists(static tenant => tenant.IsInService);
+        bool isUnused = !isListed && Known.Nodes is [] && !Tenants.Exists(static tenant => tenant.IsInService);
         if (isUnused && (State == DiskBody.Emptying || (nodesAreWhole && Tenants is [])))
             Known = Known with { IsReleased = true };
     }

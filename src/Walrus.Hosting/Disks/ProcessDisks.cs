@@ -1,6 +1,8 @@
+using Walrus.Client.Json;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Files;
+using Walrus.Hosting.Growth;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.S3.Catalog;
@@ -33,6 +35,9 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     /// <summary>The stores of the nodes, by name. The caller of <see cref="OpenStoreAsync"/> closes them.</summary>
     public IReadOnlyDictionary<string, MultiDiskStore> Stores => _stores;
 
+    /// <summary>The nodes that hand over their shards and leave. Meanwhile they stay on their disks, even on unlisted ones.</summary>
+    public string[] Leaving { get; private set; } = [];
+
     private DiskReplacement Replacement => new(_record, _disks, _estimatedShards, _totalShards);
 
     private string IndexesFolder => new DataFolder(_data).Indexes;
@@ -54,13 +59,16 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     public static long MeasureFreeSpace(ServerOptions options) => new DiskSearch(options, DiskRecord.Read(options.DataFolder!).Disks).Run()
         .Where(static disk => disk.IsListed).DistinctBy(static disk => disk.Mount?.FileSystem).Sum(static disk => disk.Space.Free);
 
-    /// <summary>Finds and labels the disks, and assigns them to the given nodes in proportion to their shards.</summary>
+    /// <summary>Finds, checks and labels the disks. Call <see cref="Assign"/> next.</summary>
+    /// <param name="shards">The nodes of this process, each with its estimated number of shards.</param>
+    /// <param name="left">The nodes that have left for good.</param>
     /// <exception cref="OptionException">The disks cannot be used, or using them would make blobs unreadable.</exception>
-    public async Task AssignAsync(IReadOnlyDictionary<string, int> shards, int totalShards)
+    public async Task FindAsync(IReadOnlyDictionary<string, int> shards, int totalShards, string[] left)
     {
         _folderLock = new LocalDevice(IndexesFolder).Lock("lock");
         (_estimatedShards, _totalShards) = (shards, totalShards);
-        _record = DiskRecord.Read(_data);
+        _record = DiskRecord.Read(_data).Without(left);
+        Leaving = _record.Retiring ?? [];
         if (_record.NeededEncoding is not null && !await HasLatestNamesAsync())
             _record.NeededEncoding = null;
         _disks = new DiskSearch(options, _record.Disks).Run();
@@ -80,12 +88,77 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         foreach (Disk disk in _disks.Where(disk => !_record.Disks.Any(known => known.Id == disk.Known.Id)))
             Label(disk);
 
-        List<Disk> listed = _disks.FindAll(static disk => disk.IsListed);
-        foreach (Disk disk in listed.Where(static disk => disk.Known.Nodes is []))
+        foreach (Disk disk in _disks.Where(static disk => disk is { IsListed: true, Known.Nodes: [] }))
             disk.Known = disk.Known with { Nodes = NodesOn(disk) };
-        Divide(listed, shards);
 
         string[] NodesOn(Disk disk) => [.. shards.Keys.Where(node => DiskFolders.HasStore(disk.Folder, node))];
+    }
+
+    /// <summary>Decides how the nodes follow the change of the disks. The first start, and the first after a restore, have none.</summary>
+    public NodeChange PlanChange()
+    {
+        string[] staying = [.. _estimatedShards.Keys.Except(Leaving)];
+        Disk[] listed = [.. _disks.Where(static disk => disk.IsListed)];
+        (string, bool)[] bereft =
+        [
+            .. from disk in _disks
+               where !disk.IsListed && ListFormerNodes(disk) is [var only] && staying.Contains(only)
+               group disk by ListFormerNodes(disk)[0] into lost
+               select (lost.Key, lost.All(static disk => disk.Absence is null)),
+        ];
+        if (_record.Disks is [] || (bereft is [] && listed.All(disk => disk.Known.Nodes.Intersect(staying).Any())))
+            return NodeChange.None;
+
+        Dictionary<Disk, long> stored = _disks.ToDictionary(static disk => disk, static disk => DiskFolders.MeasureSegments(disk.Folder));
+        SizedDisk[] sized = Array.ConvertAll(listed, disk => new SizedDisk(disk.Known, MeasureUsable(disk), disk.Mount?.Disk));
+        return new GrowthPlan(sized, staying, _totalShards) { Bereft = bereft, StoredBytes = stored.Values.Sum() }.Make();
+
+        long MeasureUsable(Disk disk) => disk.Absence is null ? Math.Min(disk.Known.Size, disk.Space.Free + stored[disk]) : disk.Known.Size;
+    }
+
+    /// <summary>Assigns the disks to the nodes in proportion to their shards.</summary>
+    /// <param name="shards">The nodes of this process, including the added ones.</param>
+    /// <exception cref="OptionException">A node would move to a missing disk.</exception>
+    public void Assign(IReadOnlyDictionary<string, int> shards, NodeChange change)
+    {
+        (_estimatedShards, Leaving) = (shards, [.. Leaving, .. change.Leaving]);
+        Divide(
+            _disks.FindAll(disk => disk.IsListed && !change.Unused.Contains(disk.Known)),
+            shards.ExceptBy(Leaving, static node => node.Key).ToDictionary());
+        foreach (Disk disk in _disks)
+            disk.Known = disk.Known with { Nodes = [.. disk.Known.Nodes.Union(ListFormerNodes(disk).Intersect(Leaving))] };
+    }
+
+    /// <summary>Records that a leaving node can no longer stay.</summary>
+    public void RecordRetiring(string node)
+    {
+        lock (_lock)
+        {
+            _record.Retiring = [.. (_record.Retiring ?? []).Union([node])];
+            Save();
+        }
+    }
+
+    /// <summary>Takes the disks from a node that has handed over all its data.</summary>
+    public void Dismiss(string node)
+    {
+        lock (_lock)
+        {
+            foreach (Disk disk in _disks.Where(disk => disk.Known.Nodes.Contains(node)))
+                disk.Known = disk.Known with { Nodes = [.. disk.Known.Nodes.Except([node])] };
+            Array.ForEach(_stores[node].Disks.InService, _stores[node].Disks.Remove);
+            Save();
+        }
+    }
+
+    /// <summary>Deletes from the listed disks what a node has left behind. That node must not be running.</summary>
+    public void DeleteStoresOf(string node)
+    {
+        foreach (Disk disk in _disks.Where(static disk => disk is { IsListed: true, State: DiskBody.Ok or DiskBody.Full }))
+        {
+            if (DiskFolders.HasStore(disk.Folder, node))
+                DiskFolders.DeleteStore(DiskFolders.Store(disk.Folder, node), IndexOf(disk, node));
+        }
     }
 
     public bool HasRun(string node) => _record.Rosters.ContainsKey(node) || _disks.Exists(disk => DiskFolders.HasStore(disk.Folder, node));
@@ -310,6 +383,14 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
         _disks[position] = new Disk(known, isListed: true, options.Hardware) { Absence = reason };
     }
 
+    private string[] ListFormerNodes(Disk disk) => Array.Find(_record.Disks, known => known.Number == disk.Known.Number)?.Nodes ?? [];
+
+    private string IndexOf(Disk disk, string node)
+    {
+        string own = DiskFolders.OwnIndex(DiskFolders.Store(disk.Folder, node));
+        return disk.Folder == _data || Directory.Exists(own) ? own : Path.Combine(IndexesFolder, $"{disk.Known.Id}", node);
+    }
+
     private void RecordLoss(string node)
     {
         _record.Healing = [.. _record.Healing.Union([node])];
@@ -387,8 +468,7 @@ internal sealed class ProcessDisks(ServerOptions options) : IDisposable
     private async Task<DiskStore?> TryOpenAsync(Disk disk, string node, CancellationToken cancellationToken)
     {
         string folder = DiskFolders.Store(disk.Folder, node);
-        bool hasOwnIndex = disk.Folder == _data || Directory.Exists(DiskFolders.OwnIndex(folder));
-        string index = hasOwnIndex ? DiskFolders.OwnIndex(folder) : Path.Combine(IndexesFolder, $"{disk.Known.Id}", node);
+        string index = IndexOf(disk, node);
         bool isLeaving = !disk.Known.Nodes.Contains(node);
         try
         {

@@ -61,6 +61,21 @@ internal static class DiskFolders
         }
     }
 
+    /// <summary>Returns the length of all segments on a disk. It is zero if the disk cannot be read.</summary>
+    public static long MeasureSegments(string disk)
+    {
+        try
+        {
+            return ListStoresOn(disk).SelectMany(static store => new DirectoryInfo(store).EnumerateFiles("*.slivers"))
+                .Sum(static segment => segment.Length);
+        }
+        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
+        {
+            // The disk's stores will also fail to open, and the server reports that.
+            return 0;
+        }
+    }
+
     /// <summary>Lists the store folders in the data folder, on the configured disks, and on the disks of the previous startup.</summary>
     public static string[] ListStores(ServerOptions options)
     {

@@ -14,7 +14,7 @@ namespace Walrus.Hosting.Hardware;
 /// <param name="Number">The number in the disk's name.</param>
 /// <param name="IsOnSystemDisk">Whether the folder was on the root file system or on the data folder's file system.</param>
 /// <param name="Size">The size of its file system in bytes.</param>
-/// <param name="Nodes">The nodes that stored new blobs on the disk. Empty if the disk was being emptied.</param>
+/// <param name="Nodes">The nodes that stored new blobs on the disk. An unlisted disk has only a node that leaves with it.</param>
 internal sealed record KnownDisk(Guid Id, int Number, string Folder, bool IsOnSystemDisk, long Size, string[] Nodes)
 {
     /// <summary>Whether the disk is unlisted and all its data is on other disks. Only then may its record be removed.</summary>
@@ -87,6 +87,22 @@ internal sealed record DiskRecord(KnownDisk[] Disks, Dictionary<string, DiskRost
     /// <summary>The weakest encoding of the needed blobs, if all blobs in a weaker one only waited for S3 to delete them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EncodingType? NeededEncoding { get; set; }
+
+    /// <summary>The nodes that the server has begun to retire, or null if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Retiring { get; set; }
+
+    /// <summary>Forgets the nodes that have left, so that their stores do not count as lost.</summary>
+    public DiskRecord Without(string[] nodes) => this with
+    {
+        Disks = Array.ConvertAll(Disks, disk => disk with { Nodes = [.. disk.Nodes.Except(nodes)] }),
+        Rosters = Rosters.ExceptBy(nodes, static node => node.Key).ToDictionary(),
+        CapacityVotes = CapacityVotes.ExceptBy(nodes, static node => node.Key).ToDictionary(),
+        Shards = Shards.ExceptBy(nodes, static node => node.Key).ToDictionary(),
+        Healing = [.. Healing.Except(nodes)],
+        Rebuilding = [.. Rebuilding.Except(nodes)],
+        Retiring = Retiring?.Except(nodes).ToArray() is [_, ..] retiring ? retiring : null,
+    };
 
     public EncodingType GetWeakestEncoding() =>
         NeededEncoding ?? (HasCompactBlobs ? EncodingType.Compact : HasBalancedBlobs ? EncodingType.Balanced : EncodingType.RS2);

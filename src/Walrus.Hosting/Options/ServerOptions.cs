@@ -238,8 +238,9 @@ internal sealed record ServerOptions
     internal long? Capacity { get; init; }
 
     /// <summary>The number of storage nodes that this process expects to host.</summary>
-    internal int HostedNodes =>
-        !Roles.HasFlag(ServerRoles.Node) ? 0 : HostsOneNode || ClusterSecret is not null ? 1 : Nodes ?? DefaultNodes;
+    internal int HostedNodes => !Roles.HasFlag(ServerRoles.Node) ? 0
+        : HostsOneNode || ClusterSecret is not null ? 1
+        : Math.Max(Nodes ?? DefaultNodes, Served?.Settings.Disks.Length ?? 0);
 
     /// <summary>The folder of the key files, or null if keys are not persisted.</summary>
     public required string? KeysFolder { get; init; }

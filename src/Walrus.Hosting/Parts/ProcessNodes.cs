@@ -3,6 +3,7 @@ using Walrus.Core.Buffers;
 using Walrus.Core.Files;
 using Walrus.Core.Signatures;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Growth;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
 using Walrus.Hosting.Transport;
@@ -21,7 +22,11 @@ namespace Walrus.Hosting.Parts;
 /// <param name="Index">The node's index in the genesis. A node that joined later has an index after the last genesis node.</param>
 /// <param name="Name">The node's name on the ledger.</param>
 /// <param name="Url">The node's public URL.</param>
-internal sealed record PlannedNode(int Index, string Name, Uri Url);
+internal sealed record PlannedNode(int Index, string Name, Uri Url)
+{
+    /// <summary>Whether this start adds the node for a new disk.</summary>
+    public bool IsNew { get; init; }
+}
 
 /// <summary>Decides which storage nodes a process hosts, and opens and closes their stores.</summary>
 internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, MemberKeys keys, bool ledgerWasRestored) : IAsyncDisposable
@@ -30,6 +35,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
 
     private readonly Listeners _listeners = new(options);
     private readonly StorageFactory _storage = new(options);
+    private readonly NodeNotes _notes = new(options is { HostsOneNode: false, IsCluster: false } ? options.KeysFolder : null);
 
     // A ConcurrentBag would keep the stores, and through them a stopped server, alive in thread-local storage.
     private readonly ConcurrentQueue<ISliverStore> _stores = [];
@@ -68,14 +74,18 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     }
 
     /// <summary>
-    /// Returns the nodes to host: all genesis nodes, or the single node that the options select, which may have joined later.
+    /// Returns the nodes to host: the single node that the options select, which may have joined later. Otherwise returns those of the
+    /// genesis and those that were added for new disks, unless they have left.
     /// </summary>
     /// <exception cref="OptionException">The genesis has no such node.</exception>
     public IReadOnlyList<PlannedNode> Plan()
     {
         if (!options.Roles.HasFlag(ServerRoles.Node))
             return [];
-        return options.HostsOneNode ? [PlanOne()] : [.. genesis.Nodes.Select(PlanFounder)];
+        if (options.HostsOneNode)
+            return [PlanOne()];
+        IEnumerable<PlannedNode> added = _notes.ListAdded().Select(node => PlanAdded(NodeNotes.FindIndex(node)!.Value));
+        return [.. genesis.Nodes.Select(PlanFounder).Concat(added).ExceptBy(_notes.ListLeft(), static node => node.Name)];
 
         PlannedNode PlanFounder(GenesisNode node, int index) =>
             new(index, node.Name, IsLocalNetwork ? _listeners.NodeUrl(index) : new Uri(node.Url));
@@ -87,7 +97,7 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     public async Task<List<HostedNode>> OpenAsync(IReadOnlyList<PlannedNode> planned, CancellationToken cancellationToken)
     {
         if (planned.Count > 0 && options.Slivers == StorageKind.Local)
-            await AssignDisksAsync(planned);
+            planned = await AssignDisksAsync(planned);
         Task<HostedNode>[] openings = [.. planned.Select(node => OpenAsync(node, cancellationToken))];
         // Wait for all stores even after a failure, so that none finishes opening later and is never closed.
         await Task.WhenAll((Task[])openings).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -108,6 +118,9 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
             }
         }
 
+        // The keys exist by now, and every later start must host these nodes.
+        foreach (PlannedNode node in planned.Where(node => node.IsNew && nodes.Exists(opened => opened.Node.Name == node.Name)))
+            _notes.Added(node.Name).Set();
         Disks?.FinishOpening();
         return nodes;
     }
@@ -119,23 +132,45 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         Disks?.Dispose();
     }
 
-    /// <summary>
-    /// Assigns disks to nodes according to their stakes in the genesis. Using the current stakes instead would move data between disks
-    /// whenever a stake changes.
-    /// </summary>
-    private async Task AssignDisksAsync(IReadOnlyList<PlannedNode> planned)
+    /// <summary>Assigns the disks, and returns the planned nodes together with those that <c>walrus serve</c> adds for new disks.</summary>
+    private async Task<IReadOnlyList<PlannedNode>> AssignDisksAsync(IReadOnlyList<PlannedNode> planned)
     {
         if (options.Disks is null)
         {
             ProcessDisks.RequireNone(options.DataFolder!);
-            return;
+            return planned;
         }
 
-        int[] shards = Apportionment.ApportionWithoutCap([.. genesis.Nodes.Select(static node => Math.Max(1, node.Stake))], genesis.Shards);
         Disks = new ProcessDisks(options);
-        await Disks.AssignAsync(
-            planned.ToDictionary(static node => node.Name, node => Math.Max(1, shards.ElementAtOrDefault(node.Index))), genesis.Shards);
+        await Disks.FindAsync(EstimateShards(planned), genesis.Shards, _notes.ListLeft());
+
+        // No committee changes during a restore, so a disk that is added for it must join a node.
+        bool nodesFollowDisks = options.Served is not null && !File.Exists(options.Data!.RefillSource);
+        NodeChange change = nodesFollowDisks ? Disks.PlanChange() : NodeChange.None;
+        int[] added = [.. _notes.ListFreeIndexes().Where(IsAvailable).Take(change.Added)];
+        if (added is not [])
+            _listeners.RequireFree(added);
+        planned = [.. planned, .. added.Select(index => PlanAdded(index) with { IsNew = true })];
+        Disks.Assign(EstimateShards(planned), change);
+        return planned;
+
+        bool IsAvailable(int index) => index >= genesis.Nodes.Length
+            && !new[] { options.GatewayPort, _listeners.S3.Port, _listeners.Dashboard.Port }.Contains(_listeners.Node(index).Port);
     }
+
+    /// <summary>
+    /// Divides the shards by the stakes in the genesis, and gives an added node as much as the first. Using the current stakes instead
+    /// would move data between disks whenever a stake changes.
+    /// </summary>
+    private Dictionary<string, int> EstimateShards(IReadOnlyList<PlannedNode> planned)
+    {
+        int[] indexes = [.. options.HostsOneNode ? Enumerable.Range(0, genesis.Nodes.Length) : planned.Select(static node => node.Index)];
+        ulong[] stakes = [.. indexes.Select(index => Math.Max(1, (genesis.Nodes.ElementAtOrDefault(index) ?? genesis.Nodes[0]).Stake))];
+        Dictionary<int, int> shards = indexes.Zip(Apportionment.ApportionWithoutCap(stakes, genesis.Shards)).ToDictionary();
+        return planned.ToDictionary(static node => node.Name, node => Math.Max(1, shards.GetValueOrDefault(node.Index)));
+    }
+
+    private PlannedNode PlanAdded(int index) => new(index, NetworkFounder.NodeName(index), _listeners.NodeUrl(index));
 
     private PlannedNode PlanOne()
     {
@@ -156,7 +191,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         // Check this before the store creates its folder.
         string? folder = options is { Slivers: StorageKind.Local, Disks: null } ? StorageFactory.SliverFolder(options, node.Name) : null;
         bool ranBefore = Disks?.HasRun(node.Name) ?? Directory.Exists(folder);
-        bool joins = node.Index >= genesis.Nodes.Length && (!ranBefore || options.ClusterSecret is not null);
+        bool joins = node.IsNew
+            || (options.HostsOneNode && node.Index >= genesis.Nodes.Length && (!ranBefore || options.ClusterSecret is not null));
         (BlsSecretKey protocolKey, Ed25519Account account) = (keys.Protocol(node.Name, joins), keys.Account(node.Name, joins));
         NetworkKey? networkKey = options.NodeTls == true ? keys.Network(node.Name) : null;
         ISliverStore store = Disks is null

@@ -4,6 +4,7 @@ using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Growth;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Nodes;
@@ -46,6 +47,7 @@ internal static class DiskServices
         services.AddSingleton(provider => ReportOn(listed, provider.GetRequiredService<RebuildMonitor>(), options.Hardware));
         services.AddSingleton(listed);
         services.AddJob<DiskHealthMonitor>().AddJob<DiskMoves>().AddJob<DiskSwaps>().AddJob<HealingRecorder>();
+        services.AddGrowth(options, listed);
     }
 
     private static DiskReport ReportOn(ProcessDisks disks, RebuildMonitor rebuilds, IDiskHardware hardware)

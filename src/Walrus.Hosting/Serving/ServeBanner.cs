@@ -13,12 +13,14 @@ using Walrus.Dashboard.SignIn;
 using Walrus.Hosting.Disks;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Gateway;
+using Walrus.Hosting.Growth;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Process;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Tls;
 using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Outlook;
 using Walrus.S3.Model;
 
 namespace Walrus.Hosting.Serving;
@@ -65,12 +67,19 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
 
         foreach ((string name, string? value) in ListLines(summary, options.Served, signIn).Where(static line => line.Value is not null))
             await output.WriteLineAsync($"{name,-12} {value!.Visible()}");
+        foreach ((int number, string line) in DescribeUsableSpace(process.Parts.Disks!).Index())
+            await output.WriteLineAsync($"{(number == 0 ? "usable" : ""),-12} {line.Visible()}");
+        foreach (OutlookEntry change in services.GetService<GrowthOutlook>()?.Read() ?? [])
+            await output.WriteLineAsync($"{change.Name,-12} {change.State}");
         if (ContainerStart.DescribePorts(options) is { } ports)
             await output.WriteLineAsync($"{"ports",-12} {ports}");
         if (options is { Tls: null, S3Url: null } && IPAddress.IsLoopback(options.S3Address))
             await output.WriteLineAsync($"{"network",-12} only this machine; {DescribeOpening(options.Served.Settings)}");
         await output.WriteLineAsync("ready");
     }
+
+    private static string[] DescribeUsableSpace(ProcessDisks disks) => UsableSpace.Describe(
+        [.. from disk in disks.All where disk.IsListed select disk.Known with { Nodes = [.. disk.Known.Nodes.Except(disks.Leaving)] }]);
 
     private static string DescribeOpening(ServeSettings settings)
     {
@@ -180,12 +189,6 @@ internal sealed class ServeBanner(TextWriter output, TextWriter error)
 
         if (OpenGateway.Describe(options) is { } open)
             yield return open;
-        if (options.Disks!.Count > options.Nodes)
-        {
-            yield return $"The first start has fixed {HumanText.Count(options.Nodes.Value, "node")}. Further disks add no redundancy, and "
-                + "the node with the least space limits what fits.";
-        }
-
         if (status.Processes.Any(static process => process.Recovery?.State == RecoveryBody.NeedsBackup))
         {
             yield return "The data folder is on the same disk as all objects, so the server cannot be rebuilt if that disk fails. "

@@ -101,7 +101,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
         return options;
     }
 
-    /// <summary>Returns the number of nodes of a server that has started before.</summary>
+    /// <summary>Returns the number of nodes with which a server was founded.</summary>
     public static int CountNodes(ServeSettings settings) =>
         int.TryParse(settings.Options.GetValueOrDefault(OptionTable.Nodes.Option.Name), out int saved) ? saved : settings.Disks.Length;
 
@@ -319,7 +319,7 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
     /// <param name="hasInline">Whether the operator has given <c>--s3-inline</c>.</param>
     private static Dictionary<string, string> ListDefaults(ServeSettings settings, bool hasInline)
     {
-        // The number of nodes is fixed for good. Disks that are added later protect the data only if there are nodes to move to them.
+        // This is the number of nodes in the genesis. A second disk protects the data at once if there are nodes to move to it.
         int nodes = settings.Disks.Length < 3 ? NodesForCompact : Math.Min(settings.Disks.Length, OptionTable.MaxNodes);
 
         // Below a wildcard that the operator has asked for, a host name may be an endpoint instead of a bucket.

@@ -53,7 +53,7 @@ internal sealed partial class NodeProblems(
     private void Watch(LocalNode node)
     {
         Watch(Problems.NodeStopped, () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
-        Watch(Problems.NodeDisk, () => FindUploadProblem(node));
+        Watch(Problems.NodeDisk, () => FindUploadProblem(node) is { } problem && !replica.Read(HasLeft) ? problem : null);
         Watch(Problems.NodeIndex, () => FindIndexProblem(node) is { } problem
             ? $"has a problem with an index. {problem}"
             : null);
@@ -81,6 +81,9 @@ internal sealed partial class NodeProblems(
         Watch(Problems.NodeUnproven, () => replica.Read(machine => proofs.Find(machine, node.Name)) is { IsRepaired: false } proof
             ? $"{proof.Describe()} {proof.DescribeCause()} {proof.Advise(node.Name, isOwn: true, isRunning: !node.Stopped)}"
             : null);
+
+        bool HasLeft(LedgerMachine machine) => machine.Nodes().FirstOrDefault(known => known.Name == node.Name) is { IsRetired: true } own
+            && machine.CurrentCommittee.Find(own.Id) is null;
 
         void Watch(Problem problem, Func<string?> check) =>
             registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name.AsName()} {text}" : null);

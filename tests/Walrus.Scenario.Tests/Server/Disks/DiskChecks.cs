@@ -9,6 +9,8 @@ internal static class DiskChecks
     public static DiskBody Disk(this NetworkStatusBody status, string folder) =>
         status.ListDisks().Single(entry => entry.Disk.Folder == folder).Disk;
 
+    public static ulong BalancedRoom(this NetworkStatusBody status) => status.Room!.BalancedBytes!.Value;
+
     public static bool Has(this NetworkStatusBody status, string problem) =>
         status.Processes[0].Problems.Any(active => active.Name == problem);
 

@@ -39,6 +39,9 @@ internal sealed class ServedSite : IAsyncDisposable
 
     public SimulatedDisks Disks { get; }
 
+    /// <summary>The disks that the next start leaves out, with <c>--remove-disks</c>.</summary>
+    public HashSet<SimulatedDisk> Removed { get; } = [];
+
     /// <summary>The options of the next start.</summary>
     public Dictionary<string, string> Options { get; }
 
@@ -68,8 +71,8 @@ internal sealed class ServedSite : IAsyncDisposable
     public async Task RestartAsync(string? selfSigned = null, Dictionary<string, string>? variables = null, params string[] forget)
     {
         await StopAsync();
-        string[] folders = [.. Disks.All.Select(static disk => disk.Folder).Distinct()];
-        ServeRequest request = new(folders, Options) { SelfSigned = selfSigned, Forget = forget };
+        string[] folders = [.. Disks.All.Except(Removed).Select(static disk => disk.Folder).Distinct()];
+        ServeRequest request = new(folders, Options) { SelfSigned = selfSigned, Forget = forget, RemovesDisks = Removed.Count > 0 };
         _server = await HostedServer.ServeAsync(request, Disks, variables, Replace, IsDevelopment, Clock);
     }
 

@@ -1,0 +1,158 @@
+using Walrus.Client.Json;
+using Walrus.Hosting.Hardware;
+using Walrus.Scenario.Tests.Server.Backups.Restoring;
+using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Serving;
+
+namespace Walrus.Scenario.Tests.Server.Growth;
+
+/// <summary>Tests that the nodes of <c>walrus serve</c> follow its disks.</summary>
+[LinuxOnly]
+public sealed class GrowthTests : IAsyncDisposable
+{
+    private readonly GrowingSite _server = new(disks: 4, shards: 60);
+
+    private ServedSite Site => _server.Site;
+
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    [Fact]
+    public async Task Two_more_disks_bring_their_room_and_a_disk_that_leaves_takes_its_node()
+    {
+        await _server.FoundAsync();
+        ulong before = (await _server.Gateway.WaitForAsync("it is settled", DiskChecks.IsSettled)).BalancedRoom();
+
+        await AddDisksAsync(2);
+        Assert.StartsWith("The room of node-4 and node-5 arrives in epoch 2, at ", await _server.WaitForDateAsync("growth"));
+        NetworkStatusBody grown = await _server.SettleAsync(nodes: 6);
+        Assert.InRange((double)grown.BalancedRoom() / before, 1.4, 1.6);
+        Assert.Equal(3, grown.DiskTolerance!.Reads);
+
+        SimulatedDisk leaving = await RemoveFirstDiskAsync();
+        await _server.WaitForDateAsync("shrinking");
+        await _server.PutAsync();
+        NetworkStatusBody during = await _server.Gateway.WaitForAsync("it has its margin", static now => now.DiskTolerance?.Reads == 3);
+        Assert.Equal(DiskBody.Emptying, during.Disk(leaving.Folder).State);
+
+        Assert.Equal(DiskBody.Empty, (await _server.SettleAsync(nodes: 5)).Disk(leaving.Folder).State);
+        leaving.Unplug();
+        await Site.RestartAsync();
+        Assert.Equal(5, (await _server.WaitUntilHealthyAsync(nodes: 5)).ListDisks().Count());
+        Assert.Equal([12, 12, 12, 12, 12], _server.Shards);
+        await _server.AssertReadsAsync();
+    }
+
+    [Fact, Suite(Suite.Disks)]
+    public async Task A_small_disk_joins_a_node_and_costs_no_room()
+    {
+        await _server.FoundAsync();
+        ulong before = (await _server.Gateway.WaitForAsync("it is settled", DiskChecks.IsSettled)).BalancedRoom();
+        SimulatedDisk small = Site.Disks.Add("small", 100 << 20);
+
+        await Site.RestartAsync();
+
+        NetworkStatusBody status = await _server.SettleAsync(nodes: 4);
+        Assert.Single(status.Disk(small.Folder).Nodes);
+        Assert.InRange((double)status.BalancedRoom() / before, 0.98, 1.1);
+        Assert.Equal(2, status.DiskTolerance!.Reads);
+    }
+
+    [Fact, Suite(Suite.Disks)]
+    public async Task A_dead_disk_that_is_given_up_takes_its_node_once_the_others_have_healed()
+    {
+        await GrowAsync();
+        await Site.StopAsync();
+        _server.Listed[0].Unplug();
+
+        await RemoveFirstDiskAsync();
+        await _server.WaitForDateAsync("shrinking");
+
+        Assert.Equal(2, (await _server.SettleAsync(nodes: 5)).DiskTolerance!.Reads);
+        Array.ForEach(_server.Listed[..2], static disk => disk.Unplug());
+        await _server.AssertReadsAsync();
+    }
+
+    [Fact, Suite(Suite.Disks)]
+    public async Task A_node_stays_while_another_lacks_room_and_keeps_its_disk_if_that_is_listed_again()
+    {
+        await GrowAsync();
+        _server.Listed[1].Fill(leaving: 80 << 20);
+
+        await RemoveFirstDiskAsync();
+        await Until("the job names the obstacle", async () =>
+            (await _server.Gateway.GetTextAsync("/v1/network/status")).Contains("has no room for them", StringComparison.Ordinal));
+        await DevelopmentControls.AdvanceAsync(_server.Gateway, epochs: 2);
+        Assert.Equal(6, _server.Shards.Length);
+
+        Site.Removed.Clear();
+        await Site.RestartAsync();
+        _server.Listed[1].Unfill();
+        Assert.DoesNotContain((await _server.SettleAsync(nodes: 6)).Nodes, static node => node.Name == "node-6");
+    }
+
+    [Fact, Suite(Suite.Disks)]
+    public async Task A_disk_that_is_listed_again_after_its_node_was_retired_gets_a_new_one()
+    {
+        await GrowAsync();
+        SimulatedDisk disk = await RemoveFirstDiskAsync();
+        await _server.WaitForDateAsync("shrinking");
+
+        Site.Removed.Clear();
+        await Site.RestartAsync();
+        await _server.WaitForDateAsync("growth");
+
+        Assert.Equal(["node-6"], (await _server.SettleAsync(nodes: 6)).Disk(disk.Folder).Nodes);
+        await Site.RestartAsync();
+        await Until("the old store is deleted", () => Directory.GetDirectories(DiskFolders.Slivers(disk.Folder)).Length == 1);
+        await _server.AssertReadsAsync();
+    }
+
+    [Fact, Suite(Suite.Disks)]
+    public async Task A_restore_on_a_blank_machine_has_the_added_nodes_and_not_the_one_that_left()
+    {
+        await GrowAsync();
+        await RemoveFirstDiskAsync();
+        await _server.WaitForDateAsync("shrinking");
+        string[] nodes = ListMembers(await _server.SettleAsync(nodes: 5));
+        TargetOperator commands = new(Site.PathOf("target"), Site.PathOf("backup.key"));
+        await commands.BackUpAsync("--data", Site.Folder.Root);
+        await Site.StopAsync();
+
+        await using ServedSite blank = new(disks: 5) { IsDevelopment = true };
+        blank.Options.Remove("shards");
+        foreach (SimulatedDisk disk in blank.Disks.All)
+            Directory.CreateDirectory(DiskFolders.Slivers(disk.Folder));
+        string[] options = [.. blank.Options.SelectMany(static option => (string[])[$"--{option.Key}", option.Value])];
+        await (commands with { Hardware = blank.Disks }).RestoreAsync([.. options, .. SimulatedDisks.Option(blank.Disks.All)]);
+
+        await blank.RestartAsync();
+        NetworkStatusBody status = await blank.Server.Gateway.WaitForAsync("it is settled", DiskChecks.IsSettled);
+        Assert.Equal(nodes, status.ListDisks().Select(static entry => Assert.Single(entry.Disk.Nodes)).Order(StringComparer.Ordinal));
+        await _server.AssertReadsAsync(blank);
+    }
+
+    private static string[] ListMembers(NetworkStatusBody status) =>
+        [.. status.Nodes.Where(static node => node.Shards > 0).Select(static node => node.Name).Order(StringComparer.Ordinal)];
+
+    private async Task GrowAsync()
+    {
+        await _server.FoundAsync();
+        await AddDisksAsync(2);
+        await _server.WaitForDateAsync("growth");
+        await _server.SettleAsync(nodes: 6);
+    }
+
+    private Task AddDisksAsync(int count)
+    {
+        Site.AddDisks(count);
+        return Site.RestartAsync();
+    }
+
+    private async Task<SimulatedDisk> RemoveFirstDiskAsync()
+    {
+        SimulatedDisk disk = _server.Listed[0];
+        Site.Removed.Add(disk);
+        await Site.RestartAsync();
+        return disk;
+    }
+}
