@@ -68,7 +68,7 @@ internal sealed class GrowingSite(int disks, int shards) : IAsyncDisposable
         return state!;
     }
 
-    /// <summary>Lets enough epochs pass for a committee to be selected, to get its shards, and for the former owners to drop them.</summary>
+    /// <summary>Lets epochs pass until the next committee has its shards, and the former owners have dropped them.</summary>
     public async Task<NetworkStatusBody> SettleAsync(int nodes)
     {
         await DevelopmentControls.AdvanceAsync(Gateway, epochs: 3);

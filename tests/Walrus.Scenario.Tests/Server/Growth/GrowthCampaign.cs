@@ -122,6 +122,6 @@ public sealed class GrowthCampaign : IAsyncDisposable
             .Succeeded();
         await Site.RestartAsync();
         await _server.AssertReadsAsync();
-        await _server.Gateway.WaitForAsync("the disks are rebuilt", static status => status.IsSettled() && status.DiskTolerance?.Reads == 3);
+        await _server.Gateway.WaitForAsync("the disks are rebuilt", static now => now.IsSettled() && now.DiskTolerance?.Reads == 3);
     }
 }

@@ -2,6 +2,7 @@ using Walrus.Client.Json;
 using Walrus.Hosting.Hardware;
 using Walrus.Scenario.Tests.Server.Backups.Restoring;
 using Walrus.Scenario.Tests.Server.Disks;
+using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Scenario.Tests.Server.Serving;
 
 namespace Walrus.Scenario.Tests.Server.Growth;
@@ -23,7 +24,8 @@ public sealed class GrowthTests : IAsyncDisposable
         ulong before = (await _server.Gateway.WaitForAsync("it is settled", DiskChecks.IsSettled)).BalancedRoom();
 
         await AddDisksAsync(2);
-        Assert.StartsWith("The room of node-4 and node-5 arrives in epoch 2, at ", await _server.WaitForDateAsync("growth"));
+        Assert.StartsWith(
+            "The room of node-4 and node-5 arrives in epoch 2, at ", await _server.WaitForDateAsync("growth"), StringComparison.Ordinal);
         NetworkStatusBody grown = await _server.SettleAsync(nodes: 6);
         Assert.InRange((double)grown.BalancedRoom() / before, 1.4, 1.6);
         Assert.Equal(3, grown.DiskTolerance!.Reads);
@@ -79,8 +81,7 @@ public sealed class GrowthTests : IAsyncDisposable
         _server.Listed[1].Fill(leaving: 80 << 20);
 
         await RemoveFirstDiskAsync();
-        await Until("the job names the obstacle", async () =>
-            (await _server.Gateway.GetTextAsync("/v1/network/status")).Contains("has no room for them", StringComparison.Ordinal));
+        await WaitForTextAsync("has no room for them");
         await DevelopmentControls.AdvanceAsync(_server.Gateway, epochs: 2);
         Assert.Equal(6, _server.Shards.Length);
 
@@ -123,16 +124,58 @@ public sealed class GrowthTests : IAsyncDisposable
         foreach (SimulatedDisk disk in blank.Disks.All)
             Directory.CreateDirectory(DiskFolders.Slivers(disk.Folder));
         string[] options = [.. blank.Options.SelectMany(static option => (string[])[$"--{option.Key}", option.Value])];
-        await (commands with { Hardware = blank.Disks }).RestoreAsync([.. options, .. SimulatedDisks.Option(blank.Disks.All)]);
+        commands = commands with { Hardware = blank.Disks };
+        await InterruptRestoreAsync(commands, [.. options, .. SimulatedDisks.Option(blank.Disks.All)]);
+
+        // No committee changes during a restore, so a disk that is added now must join a node.
+        Directory.CreateDirectory(DiskFolders.Slivers(blank.Disks.Add("added").Folder));
+        await commands.RestoreAsync([.. options, .. SimulatedDisks.Option(blank.Disks.All)]);
 
         await blank.RestartAsync();
         NetworkStatusBody status = await blank.Server.Gateway.WaitForAsync("it is settled", DiskChecks.IsSettled);
-        Assert.Equal(nodes, status.ListDisks().Select(static entry => Assert.Single(entry.Disk.Nodes)).Order(StringComparer.Ordinal));
+        Assert.Equal(nodes, status.ListDisks().Select(static entry => Assert.Single(entry.Disk.Nodes)).Distinct().Order());
         await _server.AssertReadsAsync(blank);
     }
 
+    [Fact, Suite(Suite.Disks)]
+    public async Task A_node_that_has_left_runs_again_if_an_older_ledger_is_restored()
+    {
+        await GrowAsync();
+        string archive = Site.PathOf("backup.zip");
+        (await RecoveryChecks.RunAsync(["backup", archive, "--data", Site.Folder.Root])).Succeeded();
+        await RemoveFirstDiskAsync();
+        await _server.WaitForDateAsync("shrinking");
+        await _server.SettleAsync(nodes: 5);
+        await Site.StopAsync();
+
+        (await RecoveryChecks.RunAsync(["restore", archive, "--replace", "--discard-newer", "--data", Site.Folder.Root])).Succeeded();
+        await Site.RestartAsync();
+        await WaitForTextAsync("which had left. Restart the server.");
+        await Site.RestartAsync();
+
+        Assert.Equal(6, ListMembers(await _server.Gateway.WaitForAsync("all nodes have healed", DiskChecks.IsSettled)).Length);
+        await _server.AssertReadsAsync();
+    }
+
+    /// <summary>Hides the target once the archive is restored, so that the restore is still waiting for it when it is stopped.</summary>
+    private static async Task InterruptRestoreAsync(TargetOperator commands, string[] options)
+    {
+        string hidden = $"{commands.Target}.hidden";
+        TargetOperator interrupted = commands with
+        {
+            BeforeStart = () => Directory.Move(commands.Target, hidden),
+            Meanwhile = static server =>
+            {
+                TargetOperator.Interrupt(server);
+                return Task.CompletedTask;
+            },
+        };
+        Assert.Contains("The restore has not ended.", (await interrupted.TryRestoreAsync(options)).Error, StringComparison.Ordinal);
+        Directory.Move(hidden, commands.Target);
+    }
+
     private static string[] ListMembers(NetworkStatusBody status) =>
-        [.. status.Nodes.Where(static node => node.Shards > 0).Select(static node => node.Name).Order(StringComparer.Ordinal)];
+        [.. status.Nodes.Where(static node => node.Shards > 0).Select(static node => node.Name).Order()];
 
     private async Task GrowAsync()
     {
@@ -141,6 +184,9 @@ public sealed class GrowthTests : IAsyncDisposable
         await _server.WaitForDateAsync("growth");
         await _server.SettleAsync(nodes: 6);
     }
+
+    private Task WaitForTextAsync(string text) => Until($"a job says '{text}'", async () =>
+        (await _server.Gateway.GetTextAsync("/v1/network/status")).Contains(text, StringComparison.Ordinal));
 
     private Task AddDisksAsync(int count)
     {
