@@ -53,8 +53,9 @@ internal sealed class DiskMoves : IJob
             }
         }
 
-        bool areWhole = _disks.All.SelectMany(static disk => disk.Known.Nodes).All(name => ready.Any(node => node.Name == name))
-            && ready.All(node => _healers.For(node) is { Backlog: 0, Repair.IsComplete: true });
+        // A node that has left is on no disk, and never heals what it lacked.
+        bool areWhole = _disks.All.SelectMany(static disk => disk.Known.Nodes).All(name =>
+            ready.Any(node => node.Name == name && _healers.For(node) is { Backlog: 0, Repair.IsComplete: true }));
         foreach (Disk disk in _disks.All)
             disk.ReleaseIfDone(areWhole);
 

@@ -69,7 +69,7 @@ internal sealed partial class NodeProblems(
         Watch(Problems.NodeForeignData, () => node.HasForeignSlivers
             ? "holds the slivers of another ledger, so it is idle. Start it with the right ledger or folder."
             : null);
-        Watch(Problems.NodeRepairs, () => healers.For(node).Backlog is > 0 and var blobs
+        Watch(Problems.NodeRepairs, () => healers.For(node).Backlog is > 0 and var blobs && !replica.Read(HasLeft)
             ? $"has lacked parts of blobs for an hour ({blobs} now). If `walrus status` shows no progress, check its network."
             : null);
         Watch(Problems.NodeIdle, () => replica.Read(machine => FindIdleness(machine, node)) is { } idleness
