@@ -53,7 +53,7 @@ internal sealed partial class NodeProblems(
     private void Watch(LocalNode node)
     {
         Watch(Problems.NodeStopped, () => node.Stopped ? "is drained or stopped. Resume or start it." : null);
-        Watch(Problems.NodeDisk, () => FindUploadProblem(node));
+        Watch(Problems.NodeDisk, () => FindUploadProblem(node) is { } problem && !replica.Read(HasLeft) ? problem : null);
         Watch(Problems.NodeIndex, () => FindIndexProblem(node) is { } problem
             ? $"has a problem with an index. {problem}"
             : null);
@@ -69,7 +69,7 @@ internal sealed partial class NodeProblems(
         Watch(Problems.NodeForeignData, () => node.HasForeignSlivers
             ? "holds the slivers of another ledger, so it is idle. Start it with the right ledger or folder."
             : null);
-        Watch(Problems.NodeRepairs, () => healers.For(node).Backlog is > 0 and var blobs
+        Watch(Problems.NodeRepairs, () => healers.For(node).Backlog is > 0 and var blobs && !replica.Read(HasLeft)
             ? $"has lacked parts of blobs for an hour ({blobs} now). If `walrus status` shows no progress, check its network."
             : null);
         Watch(Problems.NodeIdle, () => replica.Read(machine => FindIdleness(machine, node)) is { } idleness
@@ -81,6 +81,9 @@ internal sealed partial class NodeProblems(
         Watch(Problems.NodeUnproven, () => replica.Read(machine => proofs.Find(machine, node.Name)) is { IsRepaired: false } proof
             ? $"{proof.Describe()} {proof.DescribeCause()} {proof.Advise(node.Name, isOwn: true, isRunning: !node.Stopped)}"
             : null);
+
+        bool HasLeft(LedgerMachine machine) => machine.Nodes().FirstOrDefault(known => known.Name == node.Name) is { IsRetired: true } own
+            && machine.CurrentCommittee.Find(own.Id) is null;
 
         void Watch(Problem problem, Func<string?> check) =>
             registry.Watch(problem with { Node = node.Name }, () => check() is { } text ? $"Node {node.Name.AsName()} {text}" : null);
