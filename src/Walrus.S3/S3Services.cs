@@ -52,6 +52,7 @@ internal static class S3Services
         services.AddSingleton<CatalogDatabase>();
         services.AddSingleton<ProgressTable>();
         services.AddSingleton<ChangeGate>();
+        services.AddSingleton<UpgradeGate>();
         if (setup.Cluster is not null)
             services.AddSingleton<CommitGuard>();
         services.AddSingleton<ISqlEngine>(_ => setup.PostgresConnection is { } connection
@@ -62,6 +63,7 @@ internal static class S3Services
     private static void AddAccess(this IServiceCollection services)
     {
         services.AddSingleton<AccessKeys>();
+        services.AddSingleton<SessionTokens>();
         services.AddSingleton<DerivedRootKey>();
         services.AddHostedService<DeclaredKeyWarnings>();
     }
@@ -130,6 +132,7 @@ internal static class S3Services
     private static void AddCleanup(this IServiceCollection services)
     {
         services.AddSingleton<BlobDeleter>();
+        services.AddSingleton<ExpiredKeys>();
         services.AddSingleton<BlobReuse>();
         services.AddSingleton<RoomMaker>();
         services.AddSingleton<DiskRelief>();
@@ -221,6 +224,7 @@ internal static class S3Services
         services.AddSingleton<UndoEndpoints>();
         services.AddSingleton<NotificationEndpoints>();
         services.AddSingleton<KeyEndpoints>();
+        services.AddSingleton<SessionEndpoint>();
         services.AddSingleton<ManagementEndpoints>();
         services.AddSingleton<BackupEndpoints>();
         services.AddSingleton<StatusEndpoint>();

@@ -5,7 +5,7 @@ using System.Text;
 namespace Walrus.Client.S3;
 
 /// <summary>
-/// AWS Signature Version 4 for one secret, timestamp and region. The server verifies with it, and our own clients sign with it.
+/// AWS Signature Version 4 for one secret, timestamp, region and service. The server verifies with it, and our clients sign with it.
 /// </summary>
 internal sealed class SignatureV4
 {
@@ -13,16 +13,17 @@ internal sealed class SignatureV4
     public const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
     public const string UnsignedPayload = "UNSIGNED-PAYLOAD";
     public const string DefaultRegion = "us-east-1";
+    public const string S3Service = "s3", StsService = "sts";
 
     private readonly byte[] _key;
 
     // The last key is cached, because it takes four HMACs to derive and is valid for a day.
     private static SigningKey? s_last;
 
-    public SignatureV4(string secret, DateTimeOffset time, string region = DefaultRegion)
+    public SignatureV4(string secret, DateTimeOffset time, string region = DefaultRegion, string service = S3Service)
     {
         Time = time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
-        string[] scope = [Time[..8], region, "s3", "aws4_request"];
+        string[] scope = [Time[..8], region, service, "aws4_request"];
         Scope = string.Join('/', scope);
         if (s_last is not { } last || last.Scope != Scope || last.Secret != secret)
             s_last = last = new SigningKey(secret, Scope, scope.Aggregate(Encoding.UTF8.GetBytes("AWS4" + secret), Hmac));

@@ -34,14 +34,21 @@ internal sealed class AccessKeys(S3Setup setup)
     public void RefuseRoot(string reason) => _rootRefusal = reason;
 
     /// <summary>Returns an access key and its decrypted secret. <paramref name="stored"/> is the catalog's row for this id.</summary>
-    public (S3KeyBody Key, string Secret) Open(string id, StoredKey? stored)
+    public (S3KeyBody Key, string Secret) Open(string id, StoredKey? stored) => Find(id, stored) ?? throw new S3Exception(
+        403, "InvalidAccessKeyId",
+        KeySession.IsId(id)
+            ? "The access key is that of a session, but the request lacks its session token."
+            : "This server does not know the access key. 'walrus s3 env' prints one.");
+
+    /// <summary>Works like <see cref="Open"/>, but returns null for an unknown key.</summary>
+    public (S3KeyBody Key, string Secret)? Find(string id, StoredKey? stored)
     {
         if (id == Root.AccessKey)
             return _rootRefusal is { } reason ? throw new S3Exception(403, "InvalidAccessKeyId", reason) : (Root, setup.RootKey.SecretKey);
         if (_declared.TryGetValue(id, out (S3KeyBody, string) declared))
             return declared;
         if (stored?.Id != id)
-            throw new S3Exception(403, "InvalidAccessKeyId", "This server does not know the access key. 'walrus s3 env' prints one.");
+            return null;
         if (stored.IsExtended)
             return OpenExtended(stored);
         return (Describe(stored), ReadPlainSecret(stored));

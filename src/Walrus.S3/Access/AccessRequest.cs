@@ -11,6 +11,14 @@ internal sealed record Caller(S3KeyBody? Key)
 {
     public static readonly Caller Anonymous = new(Key: null);
 
+    /// <summary>The session with which the caller has signed. <c>Key</c> is then the session's parent.</summary>
+    public KeySession? Session { get; private init; }
+
+    public bool HasPolicy => Key?.Policy is not null || Session?.Policy is not null;
+
+    /// <summary>Creates the caller of a session. Its key is never root, so no exemption of the root key can apply to it.</summary>
+    public static Caller Of(KeySession session, S3KeyBody parent) => new(parent with { IsRoot = false }) { Session = session };
+
     /// <summary>Whether the key acts as the bucket's owner. The root key always does. The key's policy may still deny a request.</summary>
     public bool Reaches(Bucket bucket) => Key is { IsRoot: true } || UserIn(bucket) == bucket.Owner;
 
@@ -20,7 +28,9 @@ internal sealed record Caller(S3KeyBody? Key)
     /// </summary>
     public string? UserIn(Bucket bucket) => Key is { } key && key.Includes(bucket.Name) ? key.User : null;
 
-    public Caller WithoutPolicy() => Key?.Policy is null ? this : new Caller(Key with { Policy = null });
+    public Caller WithoutPolicy() => HasPolicy
+        ? new Caller(Key! with { Policy = null }) { Session = Session is null ? null : Session with { Policy = null } }
+        : this;
 }
 
 /// <summary>How an action relates to the request that implies it.</summary>

@@ -1,12 +1,13 @@
+using Walrus.Client.S3;
 using Walrus.Client.Text;
 using Walrus.S3.Model;
 
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// Decides whether a request is allowed, without any I/O. First checks the access key's limits and policy, and then the bucket policy's
-/// Deny statements. A request that passes these checks is allowed only if the caller owns the bucket, or if the bucket policy or an ACL
-/// grants access.
+/// Decides whether a request is allowed, without any I/O. First checks the limits and policies of the access key and its session, and then
+/// the bucket policy's Deny statements. A request that passes these checks is allowed only if the caller owns the bucket, or if the bucket
+/// policy or an ACL grants access.
 /// </summary>
 internal static class AccessRules
 {
@@ -31,15 +32,15 @@ internal static class AccessRules
             return $"The policy of the bucket '{bucket!.Name}' denies s3:{action}.";
 
         bool isAllowed = isOwner
-            ? effect == Effect.Allow || !LiftsLock(request)
+            ? effect == Effect.Allow || caller.Key!.Bucket is null || !LiftsLock(request)
             : !IsRestricted(bucket!) && (effect == Effect.Allow || IsOpenTo(request) || IsGranted(request));
         return isAllowed ? null : DescribeRefusal(request);
     }
 
-    /// <summary>Returns the reason why the key's own policy denies the request, or null if that policy does not deny it.</summary>
+    /// <summary>Returns the reason why the policy of the key or of its session denies the request, or null if neither does.</summary>
     public static string? FindKeyPolicyRefusal(AccessRequest request)
     {
-        if (KeyPolicy.Of(request.Caller) is not { } policy)
+        if (!request.Caller.HasPolicy)
             return null;
 
         // Two kinds of request skip the policy. ListBuckets skips it because SelectVisible filters the result later. Setting a private ACL
@@ -54,9 +55,25 @@ internal static class AccessRules
         // - Setting tags during an upload, as in MinIO.
         bool needsNoAllow = request is { Purpose: Purpose.GrantsNothing } or { Action: S3Action.ListAllMyBuckets }
             or { Purpose: Purpose.SetsUpObject, Action: S3Action.PutObjectTagging };
-        Effect? effect = policy.Evaluate(request);
-        return effect == Effect.Allow || (effect is null && needsNoAllow) ? null : DescribeKeyPolicyRefusal(request, effect);
+        foreach (KeyPolicy policy in KeyPolicy.Of(request.Caller))
+        {
+            Effect? effect = policy.Evaluate(request);
+            if (effect == Effect.Deny || (effect is null && !needsNoAllow))
+                return DescribeKeyPolicyRefusal(request, policy, effect);
+        }
+
+        return null;
     }
+
+    /// <summary>Returns the reason why the caller may not start a session, or null if it may.</summary>
+    public static string? FindAssumeRoleRefusal(AccessRequest request) => request.Caller switch
+    {
+        { Key: null } => Unsigned,
+        { Session: not null } => "A session cannot start another session. Call AssumeRole with an access key.",
+        { Key: var key } when KeyPolicy.Of(request.Caller).Any(policy => policy.DeniesAssumeRole(request)) =>
+            $"The policy of the key {key.AccessKey} denies sts:AssumeRole.",
+        { Key: var key } => FindExpiry(key, request.Context.Now),
+    };
 
     /// <summary>
     /// Selects the buckets that ListBuckets returns. As in MinIO, if the key's policy does not allow ListAllMyBuckets, the key still sees
@@ -65,19 +82,23 @@ internal static class AccessRules
     /// <exception cref="S3Exception">The key's policy does not allow ListAllMyBuckets, and no bucket is visible.</exception>
     public static Bucket[] SelectVisible(AccessRequest request, IEnumerable<Bucket> buckets)
     {
-        Bucket[] own = [.. buckets.Where(request.Caller.Reaches)];
-        if (KeyPolicy.Of(request.Caller) is not { } policy || policy.Evaluate(request) == Effect.Allow)
-            return own;
-
+        Bucket[] visible = [.. buckets.Where(request.Caller.Reaches)];
         AccessRequest ofTopFolder = request with { Context = request.Context.With("s3:prefix", "").With("s3:delimiter", "/") };
-        Bucket[] visible = Array.FindAll(own, bucket => May(S3Action.ListBucket, bucket) || May(S3Action.GetBucketLocation, bucket));
-        return visible is [] ? throw S3Exception.AccessDenied(DescribeKeyPolicyRefusal(request, effect: null)) : visible;
+        foreach (KeyPolicy policy in KeyPolicy.Of(request.Caller).Where(policy => policy.Evaluate(request) != Effect.Allow))
+        {
+            visible = Array.FindAll(visible, one => May(policy, S3Action.ListBucket, one) || May(policy, S3Action.GetBucketLocation, one));
+            if (visible is [])
+                throw S3Exception.AccessDenied(DescribeKeyPolicyRefusal(request, policy, effect: null));
+        }
 
-        bool May(S3Action action, Bucket bucket) => policy.Evaluate(ofTopFolder with { Action = action, Bucket = bucket }) == Effect.Allow;
+        return visible;
+
+        bool May(KeyPolicy policy, S3Action action, Bucket bucket) =>
+            policy.Evaluate(ofTopFolder with { Action = action, Bucket = bucket }) == Effect.Allow;
     }
 
-    /// <summary>Returns the maximum number of steps that it takes to evaluate the policies of the key and of the bucket.</summary>
-    public static long StepsFor(AccessRequest request) => (KeyPolicy.Of(request.Caller)?.StepsFor(request) ?? 0)
+    /// <summary>Returns the maximum number of steps that it takes to evaluate the policies of the caller and of the bucket.</summary>
+    public static long StepsFor(AccessRequest request) => KeyPolicy.Of(request.Caller).Sum(policy => policy.StepsFor(request))
         + (request.Bucket is { } bucket && BucketPolicy.Of(bucket) is { } policy ? policy.StepsFor(request) : 0);
 
     /// <summary>
@@ -100,8 +121,8 @@ internal static class AccessRules
 
     /// <summary>Whether a change to the object's owner, ACL, tags or legal hold could change the decision.</summary>
     public static bool DependsOnObject(AccessRequest request) => request.Bucket is { } bucket
-        && (BucketPolicy.Of(bucket)?.TestsExistingTags == true || KeyPolicy.Of(request.Caller)?.TestsExistingTags == true
-            || (request.Action == S3Action.PutObjectLegalHold && request.Caller.Key?.Bucket is not null)
+        && (BucketPolicy.Of(bucket)?.TestsExistingTags == true || KeyPolicy.Of(request.Caller).Any(static own => own.TestsExistingTags)
+            || (request.Action == S3Action.PutObjectLegalHold && request.Caller is { Key.Bucket: not null } or { Session: not null })
             || (!request.Caller.Reaches(bucket) && request.Action is not (S3Action.DeleteObject or S3Action.DeleteObjectVersion)));
 
     /// <summary>Whether the bucket's own settings allow public access.</summary>
@@ -115,21 +136,22 @@ internal static class AccessRules
         ? $"The key {key.AccessKey} may not do s3:{request.Action} in the bucket '{request.Bucket!.Name}'."
         : Unsigned;
 
-    private static string DescribeKeyPolicyRefusal(AccessRequest request, Effect? effect)
+    private static string DescribeKeyPolicyRefusal(AccessRequest request, KeyPolicy policy, Effect? effect)
     {
         string verb = effect == Effect.Deny ? "denies" : "does not allow";
         string place = request.BucketName is "" ? "" : $" in the bucket '{request.BucketName}'";
-        return $"The policy of the key {request.Caller.Key!.AccessKey} {verb} s3:{request.Action}{place}.";
+        string holder = policy.IsOfSession ? "the session" : $"the key {request.Caller.Key!.AccessKey}";
+        return $"The policy of {holder} {verb} s3:{request.Action}{place}.";
     }
 
-    /// <summary>Checks the limits of the access key, which no ACL or policy can override.</summary>
+    /// <summary>Checks the limits of the access key and of its session, which no ACL or policy can override.</summary>
     private static string? FindKeyLimit(AccessRequest request)
     {
         (Caller caller, S3Action action, Bucket? bucket) = request;
         if (caller.Key is not { IsRoot: false } key)
             return null;
-        if (key.HasExpired(request.Context.Now))
-            return $"The key {key.AccessKey} expired at {HumanText.Time(key.Expires!.Value)}.";
+        if (FindExpiry(key, request.Context.Now) is { } expiry)
+            return expiry;
         if (action == S3Action.Administer)
             return "Only the root key may do this.";
         if (key.ReadOnly && !action.OnlyReads())
@@ -139,17 +161,22 @@ internal static class AccessRules
         bool changesBucket = action == S3Action.CreateBucket
             ? bucket is null || !caller.Reaches(bucket)
             : !action.OnlyReads() && !action.ConcernsObject() && action != S3Action.ListBucketMultipartUploads;
+        if (caller.Session is not null && (changesBucket || LiftsLock(request)))
+            return changesBucket ? "A session cannot create, delete or reconfigure a bucket." : "A session cannot lift a lock.";
         return changesBucket && key.Bucket is not null
             ? $"The key {key.AccessKey} is limited to the objects of '{string.Join("', '", key.Buckets ?? [key.Bucket])}'. "
                 + "It cannot create, delete or reconfigure a bucket."
             : null;
     }
 
+    private static string? FindExpiry(S3KeyBody key, DateTimeOffset now) =>
+        key.HasExpired(now) ? $"The key {key.AccessKey} expired at {HumanText.Time(key.Expires!.Value)}." : null;
+
     /// <summary>
-    /// Returns whether a bucket-scoped key is trying to lift an object lock. That needs explicit permission in the bucket's policy, because
-    /// a lock must protect objects even from the application that wrote them.
+    /// Returns whether the request lifts an object lock. A bucket-scoped key needs explicit permission for that in the bucket's policy,
+    /// because a lock must protect objects even from the application that wrote them.
     /// </summary>
-    private static bool LiftsLock(AccessRequest request) => request.Caller.Key?.Bucket is not null && request
+    private static bool LiftsLock(AccessRequest request) => request
         is { Action: S3Action.BypassGovernanceRetention }
         or { Action: S3Action.PutObjectLegalHold, Object.LegalHold: true, Context.LegalHold: false };
 

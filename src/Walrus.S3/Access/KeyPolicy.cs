@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Walrus.Client.Text;
@@ -6,8 +7,8 @@ using static Walrus.S3.Access.PolicyDocument;
 namespace Walrus.S3.Access;
 
 /// <summary>
-/// An access key's policy. It can only restrict what the key's user may do. Where MinIO reads a policy differently from Amazon, this class
-/// follows MinIO, so that applications can keep their policy files.
+/// The policy of an access key or a session. It can only restrict what the key's user may do. Where MinIO reads a policy differently from
+/// Amazon, this class follows MinIO, so that applications can keep their policy files.
 /// </summary>
 internal sealed class KeyPolicy
 {
@@ -64,14 +65,22 @@ internal sealed class KeyPolicy
 
     public bool TestsExistingTags { get; }
 
+    public bool IsOfSession { get; private init; }
+
     /// <summary>Describes the parts of the policy that have no effect.</summary>
     public IEnumerable<string> Warnings =>
         from numbered in _statements.Index()
         from reason in FindIdleParts(numbered.Item)
         select $"Statement {numbered.Index + 1} {reason.Visible()}.";
 
-    public static KeyPolicy? Of(Caller caller) =>
-        caller.Key?.Policy is { } text ? Parsed.GetValue(text, static text => new KeyPolicy(text)) : null;
+    /// <summary>Returns the policies of the caller's key and session. Each of them must allow a request.</summary>
+    public static KeyPolicy[] Of(Caller caller)
+    {
+        KeyPolicy[] ofKey = caller.Key?.Policy is { } own ? [Parsed.GetValue(own, static text => new KeyPolicy(text))] : [];
+        return caller.Session?.Policy is { } further
+            ? [.. ofKey, Parsed.GetValue(further, static text => new KeyPolicy(text) { IsOfSession = true })]
+            : ofKey;
+    }
 
     /// <summary>Returns the effect for a request, or null if no statement applies. A denial takes precedence.</summary>
     public Effect? Evaluate(AccessRequest request)
@@ -96,6 +105,13 @@ internal sealed class KeyPolicy
 
         return effect;
     }
+
+    /// <summary>Whether a Deny names <c>sts:AssumeRole</c>. As in MinIO, that action needs no Allow, and has no resource.</summary>
+    public bool DeniesAssumeRole(AccessRequest request) => _statements.Any(statement =>
+        statement is { Effect: Effect.Deny, Actions.IsNegated: false }
+        && statement.Actions.Matches(static action =>
+            IsOfOtherService(action.Text) && FileSystemName.MatchesSimpleExpression(action.Text, "sts:AssumeRole", ignoreCase: true))
+        && statement.Conditions.All(condition => condition.Holds(request, request.Caller.Key!.AccessKey, Effect.Deny)));
 
     /// <summary>Returns the maximum number of steps that <see cref="Evaluate"/> takes for a request.</summary>
     public long StepsFor(AccessRequest request) => (request.Action.ConcernsObject() ? 1 : 2) * _cost.StepsFor(request);

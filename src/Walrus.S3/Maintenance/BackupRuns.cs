@@ -1,19 +1,14 @@
 using System.Security.Cryptography;
 using Walrus.Client.S3;
-using Walrus.Ledger.Releases;
 using Walrus.Runtime.Operations.Time;
-using Walrus.Runtime.Placement;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Maintenance;
 
 /// <summary>Begins, renews and ends the <see cref="RunHolds"/> of <c>walrus backup --to</c>.</summary>
-internal sealed class BackupRuns(
-    CatalogDatabase catalog, ISqlEngine engine, ISiloStatusOracle silos, ClusterRelease release, NetworkClock clock)
+internal sealed class BackupRuns(CatalogDatabase catalog, UpgradeGate upgrade, NetworkClock clock)
 {
     public static readonly TimeSpan MaxDuration = TimeSpan.FromHours(1);
-
-    private static readonly Release OfRunHolds = new(2, 0);
 
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
@@ -22,11 +17,8 @@ internal sealed class BackupRuns(
     public async Task<string> BeginAsync(string target, TimeSpan duration, bool takesOver, CancellationToken cancellationToken)
     {
         // An older gateway would ignore the hold.
-        if (engine.IsRemote && (silos.CurrentStatus != SiloStatus.Active || !release.IsAtLeast(OfRunHolds)))
-        {
-            throw new S3Exception(
-                409, "UpgradeIncomplete", $"This needs release {OfRunHolds} in every process of the cluster. Finish the upgrade.");
-        }
+        if (!upgrade.IsOpen)
+            throw new S3Exception(409, "UpgradeIncomplete", UpgradeGate.Advice);
 
         string id = RandomNumberGenerator.GetHexString(32, lowercase: true);
         await ChangeAsync(

@@ -17,6 +17,7 @@ internal sealed class BucketMonitor : IOutlookSource
     private readonly CatalogDatabase _catalog;
     private readonly int _maxMeasured;
     private volatile BucketSize[] _measured = [];
+    private volatile HashSet<string> _measuredNames = [];
 
     public BucketMonitor(S3Setup setup, CatalogDatabase catalog, IMeterFactory meters)
     {
@@ -33,6 +34,9 @@ internal sealed class BucketMonitor : IOutlookSource
     /// <summary>The fullest bucket that has a quota, or null if there is none.</summary>
     private BucketSize? Fullest { get; set; }
 
+    /// <summary>Whether <c>--s3-bucket-metrics</c> lets the metrics name this bucket.</summary>
+    public bool HasMetrics(string bucket) => _measuredNames.Contains(bucket);
+
     public async Task MeasureAsync()
     {
         List<BucketSize> buckets = await _catalog.ReadAsync(db => BucketSize.ListAsync(db, _maxMeasured));
@@ -42,6 +46,7 @@ internal sealed class BucketMonitor : IOutlookSource
             .. buckets.OrderByDescending(static bucket => bucket.Fullness >= WarningFullness)
                 .ThenByDescending(static bucket => bucket.Bytes).Take(_maxMeasured),
         ];
+        _measuredNames = [.. _measured.Select(static bucket => bucket.Name)];
     }
 
     public ValueTask<IReadOnlyList<OutlookEntry>> ReadOutlookAsync(CancellationToken cancellationToken) =>

@@ -19,6 +19,9 @@ internal sealed class KeyMonitor(CatalogDatabase catalog, ProgressTable progress
     private readonly ConcurrentDictionary<string, DateTimeOffset> _used = [];
     private volatile DateTimeOffset[] _ends = [];
 
+    /// <summary>The earliest end of a key in the last listing, or null if no key has one.</summary>
+    public DateTimeOffset? FirstEnd => _ends is [var first, ..] ? first : null;
+
     public void RecordUse(string accessKey, DateTimeOffset now) => _used[accessKey] = now;
 
     /// <summary>Lists all keys with their last use. Call it after a change too, because it updates the outlook.</summary>

@@ -39,13 +39,14 @@ internal sealed class BucketTasks(
 /// <summary>The tasks that belong to no single bucket, in the order in which they run.</summary>
 internal sealed class SharedTasks(
     BackupHolds holds, DiskRelief relief, SharingCheck sharing, BlobRewriter rewriter, FilePacker packer, StoreBudget budget,
-    CatalogSnapshots snapshots, UnneededBlobs unneeded, ErasedSnapshots erased, Reconciler reconciler)
+    CatalogSnapshots snapshots, UnneededBlobs unneeded, ErasedSnapshots erased, Reconciler reconciler, ExpiredKeys keys)
 {
     /// <summary>Run each task before taking the next, because the snapshot depends on the result of the packing.</summary>
     public IEnumerable<MaintenanceTask> List(MovePacer pacer, CancellationToken stopping)
     {
         int packed = 0;
         yield return new("hold", () => holds.EndDueAsync(stopping)) { RetryPause = TimeSpan.Zero };
+        yield return new("expire", () => keys.DeleteDueAsync(stopping));
         yield return new("relieve", () => relief.RelieveAsync(stopping));
         yield return new("share", () => pacer.RunAsync(() => sharing.StepAsync(stopping))) { RetryPause = TimeSpan.Zero };
         yield return new("rewrite", () => pacer.RunAsync(() => rewriter.RewriteIfShortAsync(stopping)));

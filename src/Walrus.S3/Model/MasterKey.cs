@@ -63,10 +63,11 @@ internal sealed class MasterKey(byte[] secret)
     public byte[] TakeOver(byte[] sealedKey, MasterKey former) =>
         former.Account.Address == Account.Address ? sealedKey : [.. former.SealedBy(this), .. sealedKey];
 
-    private byte[] SealedBy(MasterKey successor) => successor.Seal(FormerKeyPurpose, secret);
-
-    private byte[] Derive(string purpose, ReadOnlySpan<byte> salt) =>
+    /// <summary>Derives 32 bytes. Never reveal them if <see cref="Seal"/> uses the same purpose string.</summary>
+    public byte[] Derive(string purpose, ReadOnlySpan<byte> salt) =>
         HMACSHA256.HashData(secret.AsSpan(), [.. Encoding.UTF8.GetBytes($"walrus s3 {purpose}\0"), .. salt]);
+
+    private byte[] SealedBy(MasterKey successor) => successor.Seal(FormerKeyPurpose, secret);
 }
 
 /// <summary>

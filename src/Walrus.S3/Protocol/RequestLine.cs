@@ -11,8 +11,10 @@ namespace Walrus.S3.Protocol;
 /// <param name="Request">The request, or null if its URL was refused.</param>
 /// <param name="Error">The refusal, or null if the request succeeded, failed unforeseen or lost its client.</param>
 internal sealed record RequestOutcome(
-    HttpContext Http, S3Request? Request, string Operation, int Status, S3Exception? Error, TimeSpan Duration)
+    HttpContext Http, S3Request? Request, string Operation, int Status, S3Exception? Error, TimeSpan Duration, long SentBytes)
 {
+    public long ReceivedBytes => Request?.ReceivedBytes ?? 0;
+
     /// <summary>What the request concerns. The route that deletes a version has its bucket in the path, and its key in the query.</summary>
     public (string? Bucket, string? Key) Subject => Operation == S3Routes.DeleteVersion
         ? (Request!.Key.Split('/')[1], Request.Parameter("key"))
@@ -46,6 +48,8 @@ internal sealed record RequestLine(RequestOutcome Outcome, DateTimeOffset Time, 
         Write(json, "address", Address?.ToString());
         Write(json, "accessKey", AccessKey);
         Write(json, "keyName", Outcome.Request?.Caller.Key?.Name);
+        Write(json, "session", Outcome.Request?.Session?.AccessKey);
+        Write(json, "sessionName", Outcome.Request?.Session?.Name);
     }
 
     private void WriteRequest(Utf8JsonWriter json)
@@ -78,6 +82,8 @@ internal sealed record RequestLine(RequestOutcome Outcome, DateTimeOffset Time, 
         // The message about a URL that cannot be decoded may quote its query.
         bool mayQuoteQuery = Outcome is { Request: null, Error.Code: "InvalidURI" };
         Write(json, "reason", mayQuoteQuery ? "The URL is not percent-encoded UTF-8, or contains a zero byte." : Outcome.Error?.Message);
+        json.WriteNumber("received", Outcome.ReceivedBytes);
+        json.WriteNumber("sent", Outcome.SentBytes);
         json.WriteNumber("ms", (long)Outcome.Duration.TotalMilliseconds);
     }
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Walrus.Client.Text;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
+using Walrus.S3.Access;
 using Walrus.S3.Protocol.Requests;
 
 namespace Walrus.S3.Protocol;
@@ -57,15 +58,15 @@ internal sealed partial class RequestLog(S3Setup setup, NetworkClock clock, ILog
     private static FixedWindowRateLimiter CreateLimit() =>
         new(new() { PermitLimit = RefusalsPerMinute, Window = TimeSpan.FromMinutes(1), AutoReplenishment = false });
 
-    private bool IsKnown(S3Request request) =>
-        request.Caller.Key is not null || request.Found.Key is not null || request.ClaimedKey == setup.RootKey.AccessKey;
+    private bool IsKnown(S3Request request) => request.Caller.Key is not null || request.Session is not null
+        || request.Found.Key is not null || request.ClaimedKey == setup.RootKey.AccessKey;
 
     /// <summary>Returns the request's access key. One that may be a secret in the wrong place is cut short.</summary>
     private string? FindKey(S3Request request)
     {
         if ((request.Caller.Key?.AccessKey ?? request.ClaimedKey) is not { } id)
             return null;
-        return IsKnown(request) || S3Credentials.IsGenerated(id) ? id : $"{id[..Math.Min(4, id.Length / 3)]}…";
+        return IsKnown(request) || S3Credentials.IsGenerated(id) || KeySession.IsId(id) ? id : $"{id[..Math.Min(4, id.Length / 3)]}…";
     }
 
     /// <summary>A bulk delete answers 200 although keys were refused, so the first of them stands for the request.</summary>

@@ -34,7 +34,7 @@ namespace Walrus.S3.Protocol;
 internal sealed partial class S3Api(
     S3Setup setup, Authenticator authenticator, S3Routes routes, CatalogDatabase catalog, CatalogFence fence, S3Metrics metrics,
     RequestAccess access, RequestBudget budget, MinioProbes probes, MisplacedBuckets misplaced, RequestLog log, KeyMonitor keys,
-    DerivedRootKey root, NetworkClock clock, ILogger<S3Api> logger, ICommitLog commits)
+    BucketMonitor buckets, DerivedRootKey root, NetworkClock clock, ILogger<S3Api> logger, ICommitLog commits)
 {
     public async Task HandleAsync(HttpContext http)
     {
@@ -46,6 +46,7 @@ internal sealed partial class S3Api(
         (string name, int status) = ("Unknown", 0);
         S3Request? request = null;
         S3Exception? refusal = null;
+        var response = CountedResponse.Install(http);
         try
         {
             Identify(http);
@@ -77,13 +78,15 @@ internal sealed partial class S3Api(
         }
         finally
         {
-            Record(new RequestOutcome(http, request, name, status, refusal, Stopwatch.GetElapsedTime(start)));
+            Record(new RequestOutcome(http, request, name, status, refusal, Stopwatch.GetElapsedTime(start), response.Bytes));
         }
     }
 
     private void Record(RequestOutcome outcome)
     {
         metrics.CountRequest(outcome.Operation, outcome.Status, outcome.Duration);
+        string? bucket = outcome.Request?.Found.Bucket?.Name;
+        metrics.CountBytes(bucket is not null && buckets.HasMetrics(bucket) ? bucket : null, outcome.ReceivedBytes, outcome.SentBytes);
         if (outcome.Request is { Caller.Key: { } key } request)
             keys.RecordUse(key.AccessKey, request.Now);
         log.Add(outcome);
@@ -136,8 +139,8 @@ internal sealed partial class S3Api(
         request.Action = action;
         Authenticator.Claim? claim = authenticator.ReadClaim(request);
         bool reads = action == S3Action.GetObject;
-        if (request.BucketName is [not '_', ..] || claim?.AccessKey != setup.RootKey.AccessKey)
-            request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.AccessKey ?? "", request.BucketName, request.Key, reads));
+        if (request.BucketName is [not '_', ..] || claim?.KeyId != setup.RootKey.AccessKey)
+            request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.KeyId ?? "", request.BucketName, request.Key, reads));
 
         SignatureChain? signatures = null;
         if (claim is not null)
@@ -234,6 +237,8 @@ internal sealed partial class S3Api(
         CloseIfExpecting(http);
         if (HttpMethods.IsGet(http.Request.Method) && http.Request.IsNavigation())
             await http.ErrorPageAsync(error.Status, error.Message, error.Code);
+        else if (operation == AssumeRoleDocument.Action)
+            await S3Xml.WriteAsync(http, AssumeRoleDocument.WriteError(error, http.TraceIdentifier));
         else if (!HttpMethods.IsHead(http.Request.Method))
             await S3Xml.WriteErrorAsync(http, error);
         return error.Status;

@@ -1,6 +1,7 @@
 using Walrus.S3.Access;
 using Walrus.S3.Maintenance.Rewinding;
 using Walrus.S3.Protocol.Admission;
+using Walrus.S3.Protocol.Documents;
 using Walrus.S3.Protocol.Endpoints;
 using Walrus.S3.Protocol.Requests;
 
@@ -19,7 +20,8 @@ internal sealed class S3Routes(
     BucketEndpoints buckets, BucketSettingEndpoints settings, ListEndpoints lists, ReadEndpoints reads, WriteEndpoints writes,
     DeleteEndpoints deletes, ObjectSettingEndpoints versions, MultipartEndpoints multipart, FormEndpoint forms, CrossOrigin cors,
     ManagementEndpoints management, StatusEndpoint status, LockEndpoints locks, WebsiteEndpoint website,
-    NotificationEndpoints notifications, KeyEndpoints keys, UndoEndpoints undo, BackupEndpoints backups, RequestBudget budget)
+    NotificationEndpoints notifications, KeyEndpoints keys, UndoEndpoints undo, BackupEndpoints backups, SessionEndpoint sessions,
+    RequestBudget budget)
 {
     public const string DeleteVersion = "DeleteVersion";
 
@@ -35,13 +37,14 @@ internal sealed class S3Routes(
             { Key: "" } => ForBucket(method, subresource) ?? ForSetting(method, settings.Find(subresource)),
             _ => ForObject(method, subresource, isCopy: request.Header(S3Request.CopySourceHeader) is not null)
                 ?? ForVersion(method, subresource),
-        } ?? throw Unknown(request, method, subresource);
+        } ?? throw Unknown(method, subresource);
     }
 
     private S3Operation? ForService(string method, string subresource) => (method, subresource) switch
     {
         ("GET", "") => Route("ListBuckets", S3Action.ListAllMyBuckets, buckets.ListAsync),
         ("GET", "events") => Route("ListenNotification", S3Action.ListAllMyBuckets, notifications.ListenAsync),
+        ("POST", "") => new(AssumeRoleDocument.Action, Action: null, sessions.AssumeRoleAsync),
         _ => null,
     };
 
@@ -181,10 +184,7 @@ internal sealed class S3Routes(
             select pair.Key);
     }
 
-    private static S3Exception Unknown(S3Request request, string method, string subresource) => (method, request) switch
-    {
-        _ when subresource.Length > 0 => S3Exception.NotImplemented($"{method} ?{subresource}"),
-        ("POST", { BucketName: "" }) => S3Exception.NotImplemented("IAM or STS"),
-        _ => new S3Exception(405, "MethodNotAllowed", $"The method {method} is not allowed here."),
-    };
+    private static S3Exception Unknown(string method, string subresource) => subresource.Length > 0
+        ? S3Exception.NotImplemented($"{method} ?{subresource}")
+        : new S3Exception(405, "MethodNotAllowed", $"The method {method} is not allowed here.");
 }

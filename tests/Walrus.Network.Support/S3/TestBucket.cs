@@ -19,6 +19,9 @@ namespace Walrus.Network.Support.S3;
 /// <summary>A client for one bucket that uses one access key. Without a key, requests are not signed.</summary>
 internal sealed record TestBucket(WalrusNetwork Network, string Name, S3Credentials? Key)
 {
+    /// <summary>The session token, if the key is that of a session.</summary>
+    public string? Token { get; init; }
+
     public static async Task<TestBucket> CreateAsync(WalrusNetwork network, string name = "bucket", bool isPublic = false)
     {
         TestBucket bucket = new(network, name, new S3Credentials(network.S3.AccessKey, network.S3.SecretKey));
@@ -37,6 +40,7 @@ internal sealed record TestBucket(WalrusNetwork Network, string Name, S3Credenti
     public Task<Reply> SendAsync(string line, byte[]? body = null, string headers = "")
     {
         string[] words = line.Split(' ', 2), target = words[1].Split('?', 2);
+        headers = Token is null ? headers : $"{headers}|{Sessions.TokenHeader}: {Token}";
         HttpRequestMessage request =
             new S3Signer(new Uri(Network.S3.Url), Key?.AccessKey ?? "", Key?.SecretKey ?? "", TimeProvider.System).CreateRequest(
                 new HttpMethod(words[0]), target[0].StartsWith('/') ? target[0] : $"/{Name}/{target[0]}",
@@ -103,6 +107,8 @@ internal sealed record TestBucket(WalrusNetwork Network, string Name, S3Credenti
     public async Task<Reply> PostFormAsync(
         Dictionary<string, string> fields, byte[] file, string conditions = "[\"starts-with\", \"$key\", \"\"]")
     {
+        if (Token is not null)
+            (fields[Sessions.TokenHeader], conditions) = (Token, $$"""{{conditions}}, {"{{Sessions.TokenHeader}}": "{{Token}}"}""");
         if (Key is not null)
         {
             SignatureV4 signer = new(Key.SecretKey, DateTimeOffset.UtcNow);
@@ -133,7 +139,11 @@ internal sealed record TestBucket(WalrusNetwork Network, string Name, S3Credenti
         return this with { Key = new S3Credentials(key.AccessKey, key.SecretKey!) };
     }
 
-    public AmazonS3Client CreateSdk(bool pathStyle = true) => new(Key!.AccessKey, Key.SecretKey, new AmazonS3Config
+    public AWSCredentials ToSdkCredentials() => Token is null
+        ? new BasicAWSCredentials(Key!.AccessKey, Key.SecretKey)
+        : new SessionAWSCredentials(Key!.AccessKey, Key.SecretKey, Token);
+
+    public AmazonS3Client CreateSdk(bool pathStyle = true) => new(ToSdkCredentials(), new AmazonS3Config
     {
         ServiceURL = Network.S3.Url,
         AuthenticationRegion = "us-east-1",

@@ -79,7 +79,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
             _ => [],
         };
         request.Permit = Permit.Require(question, implied, FindOptionalActions(request, question));
-        if (action == S3Action.CreateBucket && KeyPolicy.Of(request.Caller) is not null)
+        if (action == S3Action.CreateBucket && request.Caller.HasPolicy)
             RequireKeyPolicy(DescribeNewBucketAccess(request).Select(question.For));
     }
 
@@ -112,7 +112,7 @@ internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budge
     private static AccessRequest Ask(S3Request request)
     {
         AccessContext context = new() { Now = request.Now, Source = request.From, IgnoresPublicAcls = request.IgnoresPublicAcls };
-        bool hasPolicy = request.Found.Bucket?.Settings.Policy is not null || request.Caller.Key?.Policy is not null;
+        bool hasPolicy = request.Found.Bucket?.Settings.Policy is not null || request.Caller.HasPolicy;
         if (hasPolicy || request.Header(S3Request.CopySourceHeader) is not null)
             context = context with { Values = ReadValues(request) };
         AccessRequest question = new(request.Caller, default, request.Found.Bucket)

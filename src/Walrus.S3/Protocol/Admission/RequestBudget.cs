@@ -8,7 +8,7 @@ namespace Walrus.S3.Protocol.Admission;
 
 /// <summary>
 /// Prevents expensive requests from starving others of CPU and memory. Work is measured in steps of about two nanoseconds and charged in
-/// advance. Ordinary requests are free. Anonymous callers and presigned URLs have budgets that are separate from those of access keys.
+/// advance. Ordinary requests are free. Anonymous callers have their own budget, and so have presigned URLs and sessions together.
 /// </summary>
 internal sealed class RequestBudget : IDisposable
 {
@@ -121,6 +121,10 @@ internal sealed class RequestBudget : IDisposable
         }
     }
 
-    private Share ShareOf(S3Request request) =>
-        request.Caller.Key is null ? _unsigned : request.Header("Authorization") is null ? _links : _signed;
+    private Share ShareOf(S3Request request) => request.Caller switch
+    {
+        { Key: null } => _unsigned,
+        { Session: null } when request.Header("Authorization") is not null => _signed,
+        _ => _links,
+    };
 }

@@ -94,11 +94,11 @@ internal sealed class FormEndpoint(
     /// <summary>Returns the policy, or null for an anonymous form.</summary>
     private async Task<FormPolicy?> AuthenticateAsync(S3Request request, Dictionary<string, string> fields)
     {
-        string? accessKey = request.ClaimedKey = Authenticator.FindAccessKey(fields);
-        request.Found = await catalog.QueryAsync(db => db.LookUpAsync(accessKey ?? "", request.BucketName, request.Key));
-        if (accessKey is null)
+        Authenticator.Claim? claim = authenticator.ReadFormClaim(request, fields);
+        request.Found = await catalog.QueryAsync(db => db.LookUpAsync(claim?.KeyId ?? "", request.BucketName, request.Key));
+        if (claim is null)
             return null;
-        request.Caller = authenticator.VerifyForm(accessKey, fields, request.Found.Key);
+        (request.Caller, _) = authenticator.Verify(request, claim, request.Found.Key);
         return new FormPolicy(fields["policy"]);
     }
 

@@ -95,6 +95,10 @@ internal sealed class NotificationEndpoints(
         if (request.Caller.Key is not { } key || request.IsPresigned)
             throw S3Exception.AccessDenied("Listening for events needs a request that is signed in its Authorization header.");
 
+        // A listener would miss changes to the parent, and strangers could take all listeners of the parent's user.
+        if (request.Caller.Session is not null)
+            throw S3Exception.AccessDenied("A session cannot listen for events.");
+
         string[] types = [.. request.EventTypes.Distinct().Select(EventNames.RequireKnown)];
         string prefix = S3Request.RequireKeyLength(request.Parameter("prefix") ?? "");
         string suffix = S3Request.RequireKeyLength(request.Parameter("suffix") ?? "");

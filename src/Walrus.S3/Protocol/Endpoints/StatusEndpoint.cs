@@ -22,6 +22,10 @@ internal sealed class StatusEndpoint(
 {
     public async Task GetAsync(S3Request request)
     {
+        // The status describes the parent and the server's funds, and the dashboard signs in with it.
+        if (request.Caller.Session is not null)
+            throw S3Exception.AccessDenied("A session cannot read the server's status.");
+
         S3StatusBody status = await catalog.ReadAsync(db => ReadAsync(db, request));
         if (request.Caller.Key!.IsRoot)
             status = status with { MovesPaused = await pause.FindCauseAsync(request.Aborted) };

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Microsoft.Net.Http.Headers;
 using Walrus.Client.S3;
+using Walrus.Client.Text;
 using Walrus.Runtime.Operations.Time;
 using Walrus.S3.Access;
 using Walrus.S3.Model;
@@ -10,14 +11,14 @@ using Walrus.S3.Model;
 namespace Walrus.S3.Protocol.Requests;
 
 /// <summary>Verifies a request's signature: in its <c>Authorization</c> header, in the query of a presigned link, or in a form.</summary>
-internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
+internal sealed class Authenticator(AccessKeys keys, SessionTokens sessions, NetworkClock clock)
 {
     public const string SignatureParameter = "X-Amz-Signature", KeyParameterV2 = "AWSAccessKeyId";
 
     private const int MaxLinkSeconds = 7 * 24 * 3600;
     private const string HeaderError = "AuthorizationHeaderMalformed", QueryError = "AuthorizationQueryParametersError";
     private const string Mismatch = "The signature is wrong. Check the secret key, and that no proxy changes the path or the Host header.";
-    private const string AcceptEncoding = "accept-encoding";
+    private const string AcceptEncoding = "accept-encoding", TokenHeader = "x-amz-security-token";
     private const string ChangedEncoding = "A proxy has changed the signed header Accept-Encoding. Have the proxy pass it on unchanged. "
         + "With rclone, you can also add --s3-sign-accept-encoding=false.";
 
@@ -26,44 +27,98 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
     private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
 
     /// <summary>A signature that is not verified yet.</summary>
-    internal closed record Claim(string AccessKey);
+    internal closed record Claim(string AccessKey)
+    {
+        public KeySession? Session { get; init; }
+
+        /// <summary>The id of the key to look up, which for a session is its parent.</summary>
+        public string KeyId => Session?.Parent ?? AccessKey;
+    }
+
+    private sealed record FormClaim(string AccessKey, Dictionary<string, string> Fields) : Claim(AccessKey);
 
     private sealed record ClaimV2(string AccessKey, string Signature, string Expires) : Claim(AccessKey);
 
     private sealed record ClaimV4(
-        string Credential, string SignedHeaders, string Signature, DateTimeOffset Time, string Payload, string ErrorCode)
-        : Claim(ParseCredential(Credential, ErrorCode).AccessKey);
+        string Credential, string SignedHeaders, string Signature, DateTimeOffset Time, string Payload, string ErrorCode,
+        string Service = SignatureV4.S3Service)
+        : Claim(ParseCredential(Credential, ErrorCode, Service).AccessKey);
 
     // Use the machine's clock, because tests advance the network's clock.
     private DateTimeOffset Now => clock.Underlying.GetUtcNow();
 
     /// <summary>Reads the request's signature without verifying it. Returns null if the request is not signed.</summary>
     public Claim? ReadClaim(S3Request request) =>
+        ReadSignature(request) is { } claim ? WithSession(request, claim, FindToken(request)) : null;
+
+    /// <summary>Reads the signature of a form, or returns null if the form is unsigned. Field names must be in lower case.</summary>
+    public Claim? ReadFormClaim(S3Request request, Dictionary<string, string> form) => (request.ClaimedKey = FindAccessKey(form)) is { } key
+        ? WithSession(request, new FormClaim(key, form), form.GetValueOrDefault(TokenHeader))
+        : null;
+
+    /// <summary>Reads the signature of a call to STS, whose body must have been read. It always covers the body.</summary>
+    public Claim ReadStsClaim(S3Request request)
+    {
+        if (request.Header("Authorization") is not { } header || request.IsPresigned)
+            throw S3Exception.AccessDenied("AssumeRole needs a request that is signed in its Authorization header.");
+        ClaimV4 claim = ReadHeader(request, header, SignatureV4.Hash(request.Document), SignatureV4.StsService);
+        return WithSession(request, claim, FindToken(request));
+    }
+
+    /// <summary>Verifies the signature. Returns the caller, and the signature chain for verifying the body's chunks.</summary>
+    /// <param name="stored">The catalog's row for <see cref="Claim.KeyId"/>.</param>
+    public (Caller, SignatureChain?) Verify(S3Request request, Claim claim, StoredKey? stored)
+    {
+        (Caller caller, string secret) = Open(claim, stored);
+        SignatureChain? chain = null;
+        if (claim is ClaimV4 current)
+            chain = VerifyV4(request, current, secret);
+        else if (claim is FormClaim form)
+            VerifyForm(form.Fields, secret);
+        else
+            VerifyV2(request, (ClaimV2)claim, secret);
+
+        // Clients know this code, and get a new session.
+        return claim.Session is { } session && session.Expires <= request.Now
+            ? throw new S3Exception(400, "ExpiredToken", $"The session expired at {HumanText.Time(session.Expires)}.")
+            : (caller, chain);
+    }
+
+    /// <summary>A version 4 link capitalizes the parameter, and a version 2 link does not.</summary>
+    private static string? FindToken(S3Request request) =>
+        request.Header(TokenHeader) ?? request.Parameter("X-Amz-Security-Token") ?? request.Parameter(TokenHeader);
+
+    private Claim WithSession(S3Request request, Claim claim, string? token)
+    {
+        if (sessions.Read(claim.AccessKey, token) is not { } session)
+            return claim;
+        (request.ClaimedKey, request.Session) = (session.Parent, session);
+        return claim with { Session = session };
+    }
+
+    private (Caller Caller, string Secret) Open(Claim claim, StoredKey? stored)
+    {
+        if (claim.Session is { } session)
+            return sessions.Open(session, stored);
+        (S3KeyBody key, string secret) = keys.Open(claim.AccessKey, stored);
+        return (new Caller(key), secret);
+    }
+
+    private Claim? ReadSignature(S3Request request) =>
         (request.Header("Authorization"), request.IsPresigned || request.Query.ContainsKey("X-Amz-Algorithm")) switch
         {
             (null, false) => null,
-            ({ } header, false) => ReadHeader(request, header),
+            ({ } header, false) => ReadHeader(request, header, request.Header(RequestBody.PayloadHeader), SignatureV4.S3Service),
             (not null, _) =>
                 throw S3Exception.InvalidArgument("The request has both an Authorization header and a signed query. Send one."),
             _ when request.Parameter("X-Amz-Algorithm") == SignatureV4.Algorithm => ReadQuery(request),
             _ => request.Parameter(KeyParameterV2) is { } accessKey ? ReadQueryV2(request, accessKey) : throw UnsupportedAlgorithm(),
         };
 
-    /// <summary>Verifies the signature. Returns the caller, and the signature chain for verifying the body's chunks.</summary>
-    public (Caller, SignatureChain?) Verify(S3Request request, Claim claim, StoredKey? stored)
-    {
-        (S3KeyBody key, string secret) = keys.Open(claim.AccessKey, stored);
-        if (claim is ClaimV4 current)
-            return (new Caller(key), VerifyV4(request, current, secret));
-        VerifyV2(request, (ClaimV2)claim, secret);
-        return (new Caller(key), null);
-    }
-
-    /// <summary>Returns the access key that signed a form, or null if the form is unsigned. Field names must be in lower case.</summary>
-    public static string? FindAccessKey(Dictionary<string, string> form)
+    private static string? FindAccessKey(Dictionary<string, string> form)
     {
         string? key = form.TryGetValue("x-amz-credential", out string? credential)
-            ? ParseCredential(credential, "InvalidArgument").AccessKey
+            ? ParseCredential(credential, "InvalidArgument", SignatureV4.S3Service).AccessKey
             : form.GetValueOrDefault("awsaccesskeyid");
         string signatureField = credential is null ? "signature" : "x-amz-signature";
         bool[] present = [key is not null, form.ContainsKey("policy"), form.ContainsKey(signatureField)];
@@ -76,32 +131,31 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
         };
     }
 
-    public Caller VerifyForm(string accessKey, Dictionary<string, string> form, StoredKey? stored)
+    private static void VerifyForm(Dictionary<string, string> form, string secret)
     {
         const string Wrong = "The signature of the form's policy is wrong. Check the secret key.";
-        (S3KeyBody key, string secret) = keys.Open(accessKey, stored);
         if (!form.TryGetValue("x-amz-credential", out string? credential))
         {
             SignatureChain.Require(SignatureV2.Sign(secret, form["policy"]), form["signature"], Wrong);
-            return new Caller(key);
+            return;
         }
 
         DateTimeOffset time = ParseTime(form.GetValueOrDefault("x-amz-date"))
             ?? throw S3Exception.InvalidArgument("The form has no valid x-amz-date.");
-        SignatureV4 signer = CreateSigner(credential, secret, time, "InvalidArgument");
+        SignatureV4 signer = CreateSigner(credential, secret, time, "InvalidArgument", SignatureV4.S3Service);
         SignatureChain.Require(signer.SignPolicy(form["policy"]), form["x-amz-signature"], Wrong);
-        return new Caller(key);
     }
 
-    private static (string AccessKey, string Region) ParseCredential(string credential, string errorCode) =>
-        credential.Split('/') is [string id, _, string region, "s3", "aws4_request"]
+    private static (string AccessKey, string Region) ParseCredential(string credential, string errorCode, string service) =>
+        credential.Split('/') is [string id, _, string region, string named, "aws4_request"] && named == service
             ? (id, region)
-            : throw new S3Exception(400, errorCode, "The credential must have the form <access key>/<date>/<region>/s3/aws4_request.");
+            : throw new S3Exception(
+                400, errorCode, $"The credential must have the form <access key>/<date>/<region>/{service}/aws4_request.");
 
-    private static SignatureV4 CreateSigner(string credential, string secret, DateTimeOffset time, string errorCode)
+    private static SignatureV4 CreateSigner(string credential, string secret, DateTimeOffset time, string errorCode, string service)
     {
-        (string id, string region) = ParseCredential(credential, errorCode);
-        SignatureV4 signer = new(secret, time, region);
+        (string id, string region) = ParseCredential(credential, errorCode, service);
+        SignatureV4 signer = new(secret, time, region, service);
         return credential == $"{id}/{signer.Scope}"
             ? signer
             : throw new S3Exception(400, errorCode, $"The credential's date is not that of the request, {signer.Time[..8]}.");
@@ -109,7 +163,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
 
     private static SignatureChain VerifyV4(S3Request request, ClaimV4 claim, string secret)
     {
-        SignatureV4 signer = CreateSigner(claim.Credential, secret, claim.Time, claim.ErrorCode);
+        SignatureV4 signer = CreateSigner(claim.Credential, secret, claim.Time, claim.ErrorCode, claim.Service);
         IEnumerable<KeyValuePair<string, string>> query = request.Parameters.Where(static pair => pair.Key != SignatureParameter);
         KeyValuePair<string, string>[] headers = ReadSignedHeaders(request, claim);
         string method = request.Http.Request.Method;
@@ -166,7 +220,7 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
             : throw S3Exception.AccessDenied("Request has expired");
     }
 
-    private ClaimV4 ReadHeader(S3Request request, string header)
+    private ClaimV4 ReadHeader(S3Request request, string header, string? payloadHash, string service)
     {
         if (header.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) is not [SignatureV4.Algorithm, .. string[] fields])
             throw UnsupportedAlgorithm();
@@ -180,9 +234,9 @@ internal sealed class Authenticator(AccessKeys keys, NetworkClock clock)
                 403, "RequestTimeTooSkewed", $"The request is dated {time:u}, but it is {Now:u}. They may differ by 15 minutes.");
         }
 
-        string payload = request.Header(RequestBody.PayloadHeader) ?? throw S3Exception.InvalidRequest(
+        string payload = payloadHash ?? throw S3Exception.InvalidRequest(
             $"The header {RequestBody.PayloadHeader} is missing. Send the body's SHA-256 or {SignatureV4.UnsignedPayload}.");
-        return new ClaimV4(Field("Credential"), Field("SignedHeaders"), Field("Signature"), time, payload, HeaderError);
+        return new ClaimV4(Field("Credential"), Field("SignedHeaders"), Field("Signature"), time, payload, HeaderError, service);
 
         string? Find(string name) =>
             fields.FirstOrDefault(text => text.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..];

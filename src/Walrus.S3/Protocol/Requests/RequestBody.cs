@@ -150,6 +150,7 @@ internal sealed class RequestBody(
             ReadResult read = await ReadAsync();
             ReadOnlySequence<byte> bytes = read.Buffer.Slice(0, Math.Min(count - copied, read.Buffer.Length));
             (copied, hasEnded) = (copied + bytes.Length, read.IsCompleted);
+            request.ReceivedBytes += bytes.Length;
             Task digesting = digests.AppendAsync(bytes);
             try
             {

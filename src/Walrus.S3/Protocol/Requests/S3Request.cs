@@ -124,8 +124,14 @@ internal sealed class S3Request
     // S3Api sets the following properties as it validates the request.
     public Caller Caller { get; set; } = Caller.Anonymous;
 
-    /// <summary>The access key that the signature names, whether or not it is valid.</summary>
+    /// <summary>The access key that the signature names, whether or not it is valid. For a session, this is its parent.</summary>
     public string? ClaimedKey { get; set; }
+
+    /// <summary>The session that the request names or has started. It is only for the log: access depends on the caller.</summary>
+    public KeySession? Session { get; set; }
+
+    /// <summary>The bytes that have been read from the body, without the framing of chunks and the other fields of a form.</summary>
+    public long ReceivedBytes { get; set; }
 
     /// <summary>The permission that the request needs, once its admission has begun.</summary>
     public S3Action? Action { get; set; }

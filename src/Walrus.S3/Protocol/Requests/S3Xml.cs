@@ -93,6 +93,18 @@ internal static class S3Xml
         new XElement("RequestId", http.TraceIdentifier),
         new XElement("HostId", http.TraceIdentifier)));
 
+    public static async Task WriteAsync(HttpContext http, XElement root)
+    {
+        using MemoryStream document = new();
+        document.Write(http.Response.HasStarted ? [] : Declaration);
+        using (var writer = XmlWriter.Create(document, Writing))
+            root.WriteTo(writer);
+
+        if (!http.Response.HasStarted)
+            (http.Response.ContentType, http.Response.ContentLength) = ("application/xml", document.Length);
+        await http.Response.Body.WriteAsync(document.GetBuffer().AsMemory(0, (int)document.Length));
+    }
+
     /// <summary>Parses a document, and rejects it unless it has this shape.</summary>
     public static XElement Parse(byte[] document, XmlShape root)
     {
@@ -147,17 +159,5 @@ internal static class S3Xml
             if (scan.Depth > MaxDepth || scan.AttributeCount > MaxAttributes || nodes > MaxNodes)
                 throw new XmlException("It is nested too deeply, or has too many elements or attributes.");
         }
-    }
-
-    private static async Task WriteAsync(HttpContext http, XElement root)
-    {
-        using MemoryStream document = new();
-        document.Write(http.Response.HasStarted ? [] : Declaration);
-        using (var writer = XmlWriter.Create(document, Writing))
-            root.WriteTo(writer);
-
-        if (!http.Response.HasStarted)
-            (http.Response.ContentType, http.Response.ContentLength) = ("application/xml", document.Length);
-        await http.Response.Body.WriteAsync(document.GetBuffer().AsMemory(0, (int)document.Length));
     }
 }

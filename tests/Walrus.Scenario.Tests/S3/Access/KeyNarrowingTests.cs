@@ -11,7 +11,7 @@ using static Walrus.Network.Support.S3.Keys;
 
 namespace Walrus.Scenario.Tests.S3.Access;
 
-/// <summary>Sends every S3 operation with two access keys, which are identical except that one has a policy.</summary>
+/// <summary>Sends every S3 operation with two callers, of which one is narrowed by a policy or is a session of the other.</summary>
 public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
 {
     private const string Arn = "arn:aws:s3:::bucket", Form = "FORM key", Link = "LINK key";
@@ -47,6 +47,7 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
     private Call[] _calls = [];
     private string[] _bucketPolicy = [];
     private string _version = "";
+    private int _permitted, _refused;
 
     private sealed record Call(string Line, string Headers = "", string Body = "");
 
@@ -76,27 +77,47 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
     [Fact]
     public async Task A_key_with_a_policy_never_does_what_the_same_key_without_it_may_not()
     {
-        (int permitted, int refused) = (0, 0);
         await Gen.Select(Limits, KeyPolicies, BucketPolicies).ForAllAsync(CompareAsync, iter: 40);
-        Assert.True(permitted > 200 && refused > 200, $"Only {permitted} requests were permitted and {refused} refused.");
+        Assert.True(_permitted > 200 && _refused > 200, $"Only {_permitted} requests were permitted and {_refused} refused.");
 
         async Task CompareAsync((S3KeyOrder Limits, string Policy, string[] BucketPolicy) drawn)
         {
             TestBucket plain = await _root.WithKeyAsync(drawn.Limits);
             TestBucket narrowed = await _root.WithKeyAsync(drawn.Limits with { Policy = drawn.Policy });
-            _bucketPolicy = drawn.BucketPolicy;
-            await ResetAsync();
-            foreach (Call call in _calls)
-            {
-                Reply with = await SendAsync(narrowed, call);
-                (permitted, refused) = with.Status == 403 ? (permitted, refused + 1) : (permitted + 1, refused);
-                if (with.Status == 403)
-                    continue;
-                Reply without = await SendAsync(plain, call);
-                bool isSubset = with.Status == without.Status && !NamesIn(with).Except(NamesIn(without)).Any();
-                Assert.True(isSubset, $"{call} gave {with.Outcome} with the policy, and {without.Outcome} without it.");
-            }
+            await AssertNarrowerAsync(narrowed, plain, drawn.BucketPolicy);
         }
+    }
+
+    [Fact]
+    public async Task A_session_never_does_what_its_parent_may_not()
+    {
+        Gen<string?> optional = Gen.Select(Gen.Bool, KeyPolicies, static (has, policy) => has ? policy : null);
+        await Gen.Select(Gen.Int[0, 3], Limits, optional, optional, BucketPolicies).ForAllAsync(CompareAsync, iter: 16);
+        Assert.True(_permitted > 50 && _refused > 50, $"Only {_permitted} requests were permitted and {_refused} refused.");
+
+        async Task CompareAsync((int Kind, S3KeyOrder Limits, string? OfParent, string? OfSession, string[] BucketPolicy) drawn)
+        {
+            TestBucket parent = drawn.Kind == 0 ? _root : await _root.WithKeyAsync(drawn.Limits with { Policy = drawn.OfParent });
+            await AssertNarrowerAsync(await parent.WithSessionAsync(drawn.OfSession), parent, drawn.BucketPolicy);
+        }
+    }
+
+    [Fact]
+    public async Task A_session_of_root_can_neither_administer_nor_change_a_bucket_whatever_the_policies_allow()
+    {
+        _bucketPolicy = ["""{"Effect": "Allow", "Principal": "*", "Action": "s3:*", "Resource": ["ARN", "ARN/*"]}"""];
+        await ResetAsync();
+        TestBucket session = await _root.WithSessionAsync(Policy(Statement("Allow", "*", "*")));
+        Call[] reserved = Array.FindAll(_calls, IsReserved);
+
+        Assert.InRange(reserved.Length, 25, 100);
+        foreach (Call call in reserved)
+            Assert.Equal((call, "403 AccessDenied"), (call, (await SendAsync(session, call)).Outcome));
+
+        // Creating the existing bucket again changes nothing.
+        static bool IsReserved(Call call) => call.Line.Contains("/_walrus", StringComparison.Ordinal)
+            || call.Headers.Contains("bypass", StringComparison.Ordinal)
+            || (call.Line != "PUT ?" && call.Line.Split(' ') is ["PUT" or "DELETE", ['?', ..] or "/bucket-new"]);
     }
 
     [Fact]
@@ -162,15 +183,32 @@ public sealed class KeyNarrowingTests(Networks networks) : IAsyncLifetime
         ];
     }
 
+    private async Task AssertNarrowerAsync(TestBucket narrowed, TestBucket plain, string[] bucketPolicy)
+    {
+        _bucketPolicy = bucketPolicy;
+        await ResetAsync();
+        foreach (Call call in _calls)
+        {
+            Reply with = await SendAsync(narrowed, call);
+            (_permitted, _refused) = with.Status == 403 ? (_permitted, _refused + 1) : (_permitted + 1, _refused);
+            if (with.Status == 403)
+                continue;
+            Reply without = await SendAsync(plain, call);
+            bool isSubset = with.Status == without.Status && !NamesIn(with).Except(NamesIn(without)).Any();
+            Assert.True(isSubset, $"{call} gave {with.Outcome} for the narrowed caller, and {without.Outcome} for the other.");
+        }
+    }
+
     /// <summary>Sends a request, and undoes any change that could affect the access check of the next request.</summary>
     private async Task<Reply> SendAsync(TestBucket caller, Call call)
     {
         S3Signer signer = new(new Uri(_network.S3.Url), caller.Key!.AccessKey, caller.Key.SecretKey, TimeProvider.System);
+        Dictionary<string, string> token = caller.Token is null ? [] : new() { ["X-Amz-Security-Token"] = caller.Token };
         Reply reply = await (call.Line switch
         {
             Form => caller.PostFormAsync(new() { ["key"] = "key" }, [1]),
             Link => caller.SendAsync(
-                new HttpRequestMessage(HttpMethod.Get, signer.Presign(HttpMethod.Get, "/bucket/key", TimeSpan.FromHours(1)))),
+                new HttpRequestMessage(HttpMethod.Get, signer.Presign(HttpMethod.Get, "/bucket/key", TimeSpan.FromHours(1), token))),
             _ => caller.SendAsync(WithVersion(call.Line), call.Body.ToUtf8(), WithVersion(call.Headers)),
         });
         if (reply.Status < 300 && call.Line.Split(' ')[0] is not ("GET" or "HEAD" or "LINK"))

@@ -1,6 +1,11 @@
 using System.Net;
 using System.Text.Json;
 using System.Xml.Linq;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Amazon.SecurityToken.Model;
+using Walrus.Network.Support.S3;
 
 namespace Walrus.Scenario.Tests.Server.Serving;
 
@@ -82,6 +87,39 @@ public sealed class RequestLogTests : IAsyncDisposable
             Read("Unknown").Select(static line => Show(line, "id", "path", "error")));
         Assert.All(Read("Unknown"), static line => Assert.Equal("127.0.0.1 GET 400", Show(line, "address", "method", "status")));
         Assert.DoesNotContain("private", await File.ReadAllTextAsync(Log), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_line_has_the_bytes_received_and_sent_and_names_a_session_under_its_parent()
+    {
+        await StartAsync();
+        await SendAsync("PUT /saves");
+        await SendAsync("PUT /_walrus/keys", """{"accessKey": "game", "secretKey": "game-secret"}""");
+        string endpoint = _site.Root.Variables["AWS_ENDPOINT_URL"];
+        using SocketsHttpHandler connections = new();
+        Credentials session =
+            await Sessions.AssumeAsync(endpoint, new BasicAWSCredentials("game", "game-secret"), connections, Sessions.Order());
+        using AmazonS3Client sdk =
+            new(session, new AmazonS3Config { ServiceURL = endpoint, AuthenticationRegion = "us-east-1", ForcePathStyle = true });
+
+        await sdk.PutObjectAsync(new() { BucketName = "saves", Key = "42", InputStream = new MemoryStream(new byte[700_000]) });
+        using (GetObjectResponse whole = await sdk.GetObjectAsync("saves", "42"))
+            await whole.ResponseStream.CopyToAsync(Stream.Null);
+        await sdk.GetObjectMetadataAsync("saves", "42");
+        await SendAsync("GET /saves/42", headers: new() { ["range"] = "bytes=10-109" }, expected: HttpStatusCode.PartialContent);
+        string listing = await SendAsync("GET /saves");
+        await _site.StopAsync();
+
+        AssertLines(
+            ["700000 0", "0 700000", "0 100", "0 0", $"0 {listing.Length}"],
+            ReadAll("PutObject", "GetObject", "HeadObject", "ListObjects").Select(static line => Show(line, "received", "sent")));
+        Assert.All(
+            ReadAll("AssumeRole", "PutObject"),
+            line => Assert.Equal($"game {session.AccessKeyId} player-42", Show(line, "accessKey", "session", "sessionName")));
+        string log = await File.ReadAllTextAsync(Log);
+        Assert.All([session.SecretAccessKey, session.SessionToken], hidden => Assert.DoesNotContain(hidden, log, StringComparison.Ordinal));
+
+        IEnumerable<JsonElement> ReadAll(params string[] operations) => operations.SelectMany(Read);
     }
 
     /// <summary>A line is added after its response has been sent, so the next request's line may come first.</summary>

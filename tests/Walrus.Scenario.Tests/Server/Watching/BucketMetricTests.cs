@@ -9,7 +9,7 @@ namespace Walrus.Scenario.Tests.Server.Watching;
 public sealed class BucketMetricTests
 {
     [Fact]
-    public Task A_nearly_full_quota_shows_in_the_metrics_and_the_outlook() => OwnProcess.RunAsync(static async () =>
+    public Task A_nearly_full_quota_and_the_traffic_of_its_bucket_show_in_the_metrics() => OwnProcess.RunAsync(static async () =>
     {
         await using BackupNetwork network = new();
         network.Options.AddRange(["--s3-bucket-metrics", "1"]);
@@ -21,17 +21,19 @@ public sealed class BucketMetricTests
         Assert.Equal(OutlookBody.Ok, (await MeasureAsync()).Level);
 
         await network.PutAsync("/invoices/second", new byte[150]);
+        await network.PutAsync("/drafts/unnamed", new byte[70]);
         OutlookBody quota = await MeasureAsync();
 
         Assert.Equal(OutlookBody.Warning, quota.Level);
         Assert.StartsWith("95 % of", quota.State, StringComparison.Ordinal);
         Assert.DoesNotContain("invoices", quota.Describe(), StringComparison.Ordinal);
         Scrape scrape = await Scrape.TakeAsync(network.Gateway);
-        Assert.Equal(("2", "950", "1000"), (Read("objects"), Read("size_bytes"), Read("quota_bytes")));
+        Assert.Equal(("2", "950", "1000"), (Read("bucket_objects"), Read("bucket_size_bytes"), Read("bucket_quota_bytes")));
+        Assert.Equal(("150", "0"), (Read("received_bytes_total"), Read("sent_bytes_total")));
         Assert.DoesNotContain(scrape.Values.Keys, static series => series.Contains("drafts", StringComparison.Ordinal));
 
         string Read(string metric) => scrape.Values.Single(series =>
-            series.Key.StartsWith($"walrus_s3_bucket_{metric}{{", StringComparison.Ordinal)
+            series.Key.StartsWith($"walrus_s3_{metric}{{", StringComparison.Ordinal)
             && series.Key.Contains("bucket=\"invoices\"", StringComparison.Ordinal)).Value;
 
         async Task<OutlookBody> MeasureAsync()

@@ -96,6 +96,25 @@ public abstract class CommonClients(Place place, bool isCampaign) : IDisposable
             """);
     }
 
+    [Fact]
+    [Needs(Tool.S3Clients)]
+    public Task Boto3_and_rclone_use_a_session_only_within_its_policy()
+    {
+        Shell.WriteFile("tree/big", BigBytes);
+        return Shell.RunAsync("""
+            session=$(boto assume_role)
+            links=$(boto links_of_session $session)
+            for link in $links; do [ "$(curl -sS --fail "$link")" = 'level 3' ]; done
+
+            read -r RCLONE_S3_ACCESS_KEY_ID RCLONE_S3_SECRET_ACCESS_KEY token <<<"$session"
+            export RCLONE_S3_SESSION_TOKEN=$token RCLONE_S3_NO_CHECK_BUCKET=true
+            rclone copy --s3-upload-cutoff 8M tree s3:$BUCKET/42/tree/
+            rclone check --download tree s3:$BUCKET/42/tree/
+            if rclone copyto --no-check-dest tree/big s3:$BUCKET/43/big 2>refusal; then exit 1; fi
+            grep -E 'AccessDenied|Forbidden' refusal
+            """);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,5 +1,6 @@
 """Steps with boto3. The first argument names one."""
 import base64
+import json
 import os
 import pathlib
 import sys
@@ -108,6 +109,29 @@ def after_early_answers():
     for key, body, result in ("empty", b"", "Stored"), ("k" * 1025, b"unsent", "KeyTooLongError"):
         assert put(key, body) == result
         assert s3.put_object(Bucket=bucket, Key="next", Body=b"abc")["ETag"] == '"900150983cd24fb0d6963f7d28e17f72"'
+
+
+def assume_role():
+    """Prints the id, secret and token of a session that may use only the folder 42."""
+    in_folder = {"StringLike": {"s3:prefix": "42/*"}}
+    allowed = [
+        {"Effect": "Allow", "Action": "s3:*", "Resource": f"arn:aws:s3:::{bucket}/42/*"},
+        {"Effect": "Allow", "Action": "s3:ListBucket", "Resource": f"arn:aws:s3:::{bucket}", "Condition": in_folder},
+    ]
+    session = boto3.client("sts", endpoint_url=os.environ["ENDPOINT"]).assume_role(
+        RoleArn="arn:aws:iam::000000000000:role/player", RoleSessionName="player-42", Policy=json.dumps({"Statement": allowed})
+    )["Credentials"]
+    print(session["AccessKeyId"], session["SecretAccessKey"], session["SessionToken"])
+
+
+def links_of_session(access_key, secret_key, token):
+    """Uses the session, and prints a link to its object in each version of the signature."""
+    for version in "s3", "s3v4":
+        player = boto3.client(
+            "s3", endpoint_url=os.environ["ENDPOINT"], config=Config(signature_version=version),
+            aws_access_key_id=access_key, aws_secret_access_key=secret_key, aws_session_token=token)
+        print(player.generate_presigned_url("get_object", {"Bucket": bucket, "Key": "42/save"}))
+    player.put_object(Bucket=bucket, Key="42/save", Body=b"level 3")
 
 
 def upload_link(key):

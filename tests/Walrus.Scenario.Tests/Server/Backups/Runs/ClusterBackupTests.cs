@@ -1,9 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
-using Orleans.Runtime.MembershipService.SiloMetadata;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Backups.Runs;
 using Walrus.Hosting.Backups.Targets;
-using Walrus.Runtime.Placement;
 using Walrus.S3;
 using Walrus.S3.Maintenance;
 using Walrus.Scenario.Tests.Server.Recovery;
@@ -45,21 +43,9 @@ public sealed class ClusterBackupTests(PostgresServer postgres)
         Assert.Equal(2, archive.Manifest.Names!.Objects);
 
         IServiceProvider services = cluster[Gateway].Services;
-        ClusterRelease mixed = new(services.GetRequiredService<ISiloStatusOracle>(), new OlderPeers());
+        UpgradeGate mixed = new OlderPeers().CreateGate(services);
         S3Exception refusal = await Assert.ThrowsAsync<S3Exception>(
             () => ActivatorUtilities.CreateInstance<BackupRuns>(services, mixed).BeginAsync("usb", TimeSpan.FromMinutes(1), true, default));
         Assert.Equal("UpgradeIncomplete", refusal.Code);
-    }
-
-    private sealed class OlderPeers : ISiloMetadataCache
-    {
-        public SiloMetadata GetSiloMetadata(SiloAddress siloAddress)
-        {
-            // Orleans has no public way to add entries to SiloMetadata.
-            SiloMetadata metadata = new();
-            typeof(SiloMetadata).GetProperty(nameof(SiloMetadata.Metadata))!
-                .SetValue(metadata, metadata.Metadata.Add(ClusterRelease.MetadataKey, "1.6"));
-            return metadata;
-        }
     }
 }
