@@ -31,7 +31,7 @@ public sealed class SessionUploadTests(Browser browser, Network network) : IClas
     public async Task A_page_uploads_with_a_link_a_form_and_signed_headers_only_into_the_folder_of_its_session()
     {
         Dictionary<string, string> variables = new S3Probe(network.Data).Variables;
-        string endpoint = variables["AWS_ENDPOINT_URL"], origin = network.Gateway.BaseAddress!.GetLeftPart(UriPartial.Authority);
+        string endpoint = variables["AWS_ENDPOINT_URL"], origin = $"http://{Browser.RemoteHost}:{new Uri(endpoint).Port}";
         BasicAWSCredentials key = new(variables["AWS_ACCESS_KEY_ID"], variables["AWS_SECRET_ACCESS_KEY"]);
         using SocketsHttpHandler connections = new();
         Credentials session = await Sessions.AssumeAsync(
@@ -39,8 +39,10 @@ public sealed class SessionUploadTests(Browser browser, Network network) : IClas
         AmazonS3Config config = new() { ServiceURL = endpoint, AuthenticationRegion = "us-east-1", ForcePathStyle = true };
         using AmazonS3Client root = new(key, config), player = new(session, config);
         await root.PutBucketAsync(Bucket);
-        await using Window window = await browser.OpenAsync(network.Gateway.BaseAddress);
-        await window.Page.GotoAsync("health");
+        await root.PutBucketAsync(new PutBucketRequest { BucketName = "game", CannedACL = S3CannedACL.PublicRead });
+        await root.PutObjectAsync(new() { BucketName = "game", Key = "index.html", ContentType = "text/html", ContentBody = "<p>Play" });
+        await using Window window = await browser.OpenAsync(new Uri(origin));
+        await window.Page.GotoAsync("game/index.html");
 
         Assert.Equal((200, 403), (await PutLinkAsync("42/link"), await PutLinkAsync("43/link")));
         Assert.Equal((204, 403), (await PostFormAsync("42/form"), await PostFormAsync("43/form")));
@@ -73,7 +75,7 @@ public sealed class SessionUploadTests(Browser browser, Network network) : IClas
             using HttpRequestMessage request = signer.CreateRequest(
                 HttpMethod.Put, $"/{Bucket}/{name}", headers: new() { [Sessions.TokenHeader] = session.SessionToken }, body: Save.ToUtf8());
             var headers = request.Headers.NonValidated.ToDictionary(static header => header.Key, static header => $"{header.Value}");
-            return await SendAsync(Put, $"{request.RequestUri}", headers);
+            return await SendAsync(Put, $"{endpoint}/{Bucket}/{name}", headers);
         }
 
         Task<int> SendAsync(string script, string url, Dictionary<string, string> pairs) => window.Page.EvaluateAsync<int>(
