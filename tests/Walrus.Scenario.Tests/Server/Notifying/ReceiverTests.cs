@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Network.Support.Server;
 using Walrus.Runtime.Operations.Health;
+using Walrus.Runtime.Operations.Notifying;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Support.Servers;
 
@@ -177,9 +178,12 @@ public sealed class ReceiverTests : IAsyncDisposable
     public async Task A_server_that_may_be_a_drill_sends_no_message_until_it_has_taken_over()
     {
         await _receiver.SetModeAsync(TargetMode.Responding);
-        await StartAsync(_receiver.Url);
-        RestoreHold restore = _server.Services.GetRequiredService<RestoreHold>();
-        restore.MayBeDrill = true;
+        RestoreHold restore = new() { MayBeDrill = true };
+        await StartAsync(_receiver.Url, services =>
+        {
+            NotifyChecks.Hurry(services);
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<Notifier>(provider, restore));
+        });
         await _server.Gateway.SwitchNodeAsync(1, "stop");
 
         await WaitForFailureAsync("may be a drill");
