@@ -10,8 +10,8 @@ const { outputFiles } = await build({
   platform: 'browser',
   format: 'esm',
   target: 'es2025',
-  // The client loads these only to verify blobs and proofs, and the wallet trusts its gateway.
-  external: ['@mysten/walrus-wasm', 'node:*', '*/light-client.ts', '*/compact.ts'],
+  // The client loads these only to verify blobs and proofs, or to decrypt. The wallet trusts its gateway, and has no encryption key.
+  external: ['@mysten/walrus-wasm', 'node:*', '*/light-client.ts', '*/compact.ts', '*/cipher.ts'],
   minify: true,
   lineLimit: 120,
   banner: { js: '// Generated from clients/typescript/wallet. Run `node scripts/wallet.js` in clients/typescript to update it.' },

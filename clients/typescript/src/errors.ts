@@ -12,7 +12,7 @@ export type WalrusErrorCode =
   | 'VerificationFailed'
   /** A proof is genuine, but shows an old state of the ledger. */
   | 'StaleState'
-  /** The content was not encrypted with this key, or was changed or truncated. */
+  /** The key is missing or wrong, or the blob was changed or truncated. */
   | 'DecryptionFailed'
   /** The blob is not a collection, or its manifest breaks a rule. */
   | 'InvalidCollection';

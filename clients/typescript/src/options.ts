@@ -16,7 +16,7 @@ export interface WalrusClientOptions {
   readonly trustedGenesis?: Uint8Array | string | undefined;
   /** Skips the checks of blob ids, so that no WebAssembly is loaded and blobs are streamed. Chunks and pages are still checked. */
   readonly trustGateway?: boolean | undefined;
-  /** Encrypts the blobs that `store` sends, and decrypts those that are read. Such a client cannot publish collections. */
+  /** Encrypts the blobs and collections that the client stores, and decrypts those that it reads. */
   readonly encryption?: EncryptionKey | undefined;
   /** Where a browser finds `walrus_wasm_bg.wasm`, if the bundler does not place it. */
   readonly wasmUrl?: string | URL | undefined;

@@ -94,5 +94,5 @@ test('invalid keys are rejected, and a client that encrypts does not publish', a
   assert.throws(() => new EncryptionKey(new Uint8Array(16)), /32 bytes, not 16/);
   assert.throws(() => new EncryptionKey('p'.repeat(32) as never), /Uint8Array/);
   for (const bad of [null, '', encryption.export()]) assert.throws(() => gateway.client({ encryption: bad as never }), /EncryptionKey/);
-  await assert.rejects(gateway.client({ encryption }).collections.publish([]), /not encrypted/);
+  await assert.rejects(gateway.client({ encryption }).collections.publish([], { public: true }), /cannot publish with public/);
 });

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { itemAt, sum } from '../src/arrays.ts';
-import { type CollectionFiles, hashFiles, inputsOf } from '../src/collections/files.ts';
+import { type CollectionFiles, inputsOf } from '../src/collections/files.ts';
+import { hashFiles } from '../src/collections/hashing.ts';
 import { chunkSizeOf, layOut, splitIntoPages } from '../src/collections/layout.ts';
 import type { Pack } from '../src/collections/packs.ts';
 import { type ManifestFile, parsePage } from '../src/collections/page.ts';
 import type { EarlierVersion } from '../src/collections/reuse.ts';
-import { parseRoot } from '../src/collections/root.ts';
 import { toBlobId } from '../src/encoding/ids.ts';
-import { sha256, textOf } from './support/checks.ts';
+import { parsePublicRoot, sha256, textOf } from './support/checks.ts';
 import { Random } from './support/random.ts';
 
 const KIB = 1 << 10;
@@ -21,13 +21,13 @@ class Shelf {
 
   async publish(content: CollectionFiles, blobSize: number, earlier?: EarlierVersion) {
     const packs: (Pack & { bytes: Uint8Array })[] = [];
-    const hashed = await hashFiles(inputsOf(content), chunkSizeOf(blobSize), undefined, () => undefined);
+    const hashed = await hashFiles(inputsOf(content), chunkSizeOf(blobSize));
     const { bytes } = await layOut(hashed, blobSize, earlier, async (batch) => {
       const read = await Promise.all(batch.map(async (pack) => ({ ...pack, bytes: await pack.read() })));
       packs.push(...read);
       return read.map((pack) => this.#add(pack.bytes));
     });
-    const root = parseRoot(bytes);
+    const root = parsePublicRoot(bytes);
     const files = root.pages.flatMap(({ content: page }, index) => {
       const stored = page instanceof Uint8Array ? page : this.#blobs.get(page.blobId)?.subarray(page.offset, page.offset + page.length);
       return parsePage(stored ?? assert.fail('A page is in no blob.'), root, index);
@@ -89,7 +89,7 @@ test('chunks have at most 4 MiB, and packs 16 MiB', async () => {
 });
 
 test('an empty collection has no page and no blob', async () => {
-  assert.deepEqual((await new Shelf().publish({}, MIB)).root, { fileCount: 0, size: 0, blobs: new Map(), pages: [] });
+  assert.deepEqual((await new Shelf().publish({}, MIB)).root, { isPrivate: false, fileCount: 0, size: 0, blobs: new Map(), pages: [] });
 });
 
 test('a page ends at a marked path, at its weight, and before a file of many chunks', () => {

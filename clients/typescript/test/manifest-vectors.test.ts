@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseRoot, writeRoot } from '../src/collections/root.ts';
+import { writeRoot } from '../src/collections/root.ts';
 import { parsing } from '../src/errors.ts';
+import { parsePublicRoot } from './support/checks.ts';
 import { MemoryGateway } from './support/memory-gateway.ts';
 import { readVectors } from './support/repository.ts';
 
@@ -18,7 +19,7 @@ const { valid, invalid } = readVectors<{ valid: Vector[]; invalid: Vector[] }>('
 async function listFiles(vector: Vector) {
   const gateway = new MemoryGateway();
   const bytes = Uint8Array.from(Uint8Array.fromHex(vector.root));
-  const root = parsing('InvalidCollection', vector.name, () => parseRoot(bytes));
+  const root = parsing('InvalidCollection', vector.name, () => parsePublicRoot(bytes));
   const places = root.pages.flatMap(({ content }) => (content instanceof Uint8Array ? [] : [content]));
   for (const [index, { blobId, offset }] of places.entries()) {
     const blob = gateway.blobs.get(blobId) ?? new Uint8Array(root.blobs.get(blobId)?.size ?? 0);
@@ -33,7 +34,7 @@ test('the valid manifests of the vectors give their files, and are written back 
   for (const vector of valid) {
     const files = (await listFiles(vector)).map(({ contentType, ...file }) => ({ ...file, content_type: contentType }));
     assert.deepEqual(files, vector.files, vector.name);
-    assert.equal(writeRoot(parseRoot(Uint8Array.fromHex(vector.root))).toHex(), vector.root);
+    assert.equal(writeRoot(parsePublicRoot(Uint8Array.fromHex(vector.root))).toHex(), vector.root);
   }
 });
 

@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { itemAt } from '../src/arrays.ts';
 import { type ManifestFile, parsePage, writePage } from '../src/collections/page.ts';
 import { comparePaths } from '../src/collections/paths.ts';
-import { parseRoot, type Root, writeRoot } from '../src/collections/root.ts';
+import { type Root, writeRoot } from '../src/collections/root.ts';
 import { concat, utf8 } from '../src/encoding/bytes.ts';
 import { toBlobId } from '../src/encoding/ids.ts';
 import { FormatError } from '../src/errors.ts';
-import { sha256 } from './support/checks.ts';
+import { parsePublicRoot, sha256 } from './support/checks.ts';
 import { Random, SEED } from './support/random.ts';
 
 const MIB = 1 << 20;
@@ -27,6 +27,7 @@ function listed(...blobs: [string, number][]): Root['blobs'] {
 const files = [fileOf('a'), fileOf('b/c.txt', [LOW, 3, 5]), fileOf('d', [HIGH, 0, 4 * MIB], [LOW, 0, 3])];
 const storedPage = { firstPath: 'x', content: { blobId: LOW, offset: 8, length: 92, sha256: sha256('page') } };
 const root: Root = {
+  isPrivate: false,
   fileCount: 4,
   size: 5 * MIB,
   blobs: listed([LOW, 100], [HIGH, 8 * MIB]),
@@ -40,7 +41,7 @@ const spliced = (bytes: Uint8Array, at: number, removed: number, ...added: numbe
   concat([bytes.subarray(0, at), Uint8Array.from(added), bytes.subarray(at + removed)]);
 
 test('a root and a page are read as they were written', () => {
-  assert.deepEqual(parseRoot(writeRoot(root)), root);
+  assert.deepEqual(parsePublicRoot(writeRoot(root)), root);
   assert.deepEqual(parsePage(writePage(files), root, 0), files);
 });
 
@@ -50,7 +51,8 @@ test('a root that breaks a rule is refused with that rule', () => {
   const cases: [RegExp, Uint8Array][] = [
     [/not the root/, utf8('WCOM')],
     [/not the root/, new Uint8Array()],
-    [/version 2/, spliced(good, 4, 1, 2)],
+    [/version 3/, spliced(good, 4, 1, 3)],
+    [/version 0/, spliced(good, 4, 1, 0)],
     [/larger than 16 MiB/, concat([good, new Uint8Array(16 * MIB)])],
     [/bytes after its end/, concat([good, Uint8Array.of(0)])],
     [/ends too early/, good.subarray(0, -1)],
@@ -74,7 +76,7 @@ test('a root that breaks a rule is refused with that rule', () => {
     [/neither 0 nor 1/, spliced(good, good.length - 42, 1, 2)],
     [/not listed/, spliced(good, good.length - 41, 1, 2)],
   ];
-  for (const [rule, bytes] of cases) assert.throws(() => parseRoot(bytes), rule);
+  for (const [rule, bytes] of cases) assert.throws(() => parsePublicRoot(bytes), rule);
 });
 
 test('a page that breaks a rule is refused with that rule', () => {
@@ -141,7 +143,7 @@ function mutate(bytes: Uint8Array, random: Random): Uint8Array {
 }
 
 for (const [name, original, rewrite] of [
-  ['root', writeRoot(root), (bytes: Uint8Array) => writeRoot(parseRoot(bytes))],
+  ['root', writeRoot(root), (bytes: Uint8Array) => writeRoot(parsePublicRoot(bytes))],
   ['page', writePage(files), (bytes: Uint8Array) => writePage(parsePage(bytes, root, 0))],
 ] as const) {
   test(`a fuzzed ${name} is refused, or is the only encoding of its value`, () => {

@@ -4,7 +4,7 @@ import { listOthers } from '../src/account/delete.ts';
 import { itemAt, least } from '../src/arrays.ts';
 import { assuredEnd, findOwnCopy, isOfCollection, PART_TYPE, ROOT_TYPE } from '../src/collections/copies.ts';
 import { CollectionDeletion } from '../src/collections/deletion.ts';
-import { ManifestReader } from '../src/collections/reader.ts';
+import { readRoot } from '../src/collections/reader.ts';
 import type { Gateway } from '../src/gateway/gateway.ts';
 import { type BlobObject, getHoldings } from '../src/ledger/queries.ts';
 import { MAX_COMMANDS, Transaction } from '../src/ledger/transaction.ts';
@@ -39,7 +39,7 @@ export function findPublication({ id, blobId, attributes }: BlobObject): Publica
 /** Extends every part that would end earlier than `epochs` after the collection's present end. */
 export async function extendPublication(request: Request, { collectionId, subject }: Publication, epochs: number) {
   const network = connect(request, []);
-  const { root } = await ManifestReader.open(network, collectionId, true, undefined);
+  const root = await readRoot(network, collectionId, true, undefined);
   const holdings = await getHoldings(request.gateway, [...root.blobs.keys(), collectionId], request.owner, undefined);
   const kind = { hasAccount: true, permanent: findOwnCopy(itemAt(holdings, holdings.length - 1), true) !== undefined };
   const before = least(holdings.map((holding) => assuredEnd(holding, kind)));

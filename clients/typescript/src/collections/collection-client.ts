@@ -1,6 +1,7 @@
 import { deleteCollection } from '../account/delete.ts';
 import { type Expiry, type ExtendOptions, extendCollection } from '../account/extend.ts';
 import { type Keeping, type KeepOptions, keep, planKeeping } from '../account/keep.ts';
+import { WalrusError } from '../errors.ts';
 import { findLifetime, type Lifetime } from '../lifetime.ts';
 import type { Network } from '../network.ts';
 import type { BlobRef, CallOptions, TrustOptions } from '../options.ts';
@@ -8,7 +9,7 @@ import { WalrusCollection } from './collection.ts';
 import { type CollectionFiles, inputsOf } from './files.ts';
 import type { PublishedCollection } from './publish.ts';
 import type { PublishOptions } from './publish-options.ts';
-import { findBlobsOf, getBlobsOf, ManifestReader } from './reader.ts';
+import { findBlobsOf, getBlobsOf, ManifestReader, readRoot } from './reader.ts';
 
 /** Publishes files under one id, and reads, extends, keeps and deletes them. The last three need an account. */
 export class WalrusCollectionClient {
@@ -19,18 +20,23 @@ export class WalrusCollectionClient {
     this.#network = network;
   }
 
-  /** Stores files of any number and size. Repeating an interrupted call pays for nothing twice. */
+  /**
+   * Stores files of any number and size. Repeating an interrupted call pays for nothing twice.
+   * If the client has the option `encryption`, the collection is private: its names and its content are encrypted.
+   */
   async publish(files: CollectionFiles, options: PublishOptions = {}): Promise<PublishedCollection> {
-    if (this.#network.options.encryption)
-      throw new TypeError('Collections are not encrypted. Publish with a client that has no encryption.');
     const inputs = inputsOf(files);
     const { publish } = await import('./publish.ts');
     return publish(this.#network, inputs, options);
   }
 
-  /** Fetches a collection's root, and checks it against the id unless the gateway is trusted. */
+  /** Fetches a collection's root, and checks it against the id unless the gateway is trusted. Only this call needs a private one's key. */
   async open(collectionId: string, options: CallOptions & TrustOptions = {}): Promise<WalrusCollection> {
-    return new WalrusCollection(await ManifestReader.open(this.#network, collectionId, this.#network.trusts(options), options.signal));
+    const root = await readRoot(this.#network, collectionId, this.#network.trusts(options), options.signal);
+    const manifest = await ManifestReader.unlock(this.#network, collectionId, root);
+    if (manifest) return new WalrusCollection(manifest);
+    const problem = this.#network.options.encryption ? 'was encrypted with another key' : 'is private. Reading it needs its encryption key';
+    throw new WalrusError('DecryptionFailed', `Collection ${collectionId} ${problem}.`);
   }
 
   /**

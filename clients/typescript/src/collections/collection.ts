@@ -1,8 +1,10 @@
-import { sha256 } from '@noble/hashes/sha2.js';
 import type { Bytes } from '../encoding/bytes.ts';
+import { startSha256 } from '../encoding/hashes.ts';
 import { demand, WalrusError } from '../errors.ts';
 import type { CallOptions, ReadOptions } from '../options.ts';
 import { collect, openStream, type Range, rangeOf } from '../streams.ts';
+import { contentDigestOf } from './content-digest.ts';
+import { type Chunk, MAX_CHUNK_SIZE, overheadOf } from './manifest.ts';
 import type { CollectionEntry, ManifestFile } from './page.ts';
 import type { ManifestReader } from './reader.ts';
 
@@ -14,6 +16,8 @@ export interface ListOptions extends CallOptions {
 /** A collection that is open for reading. No byte is passed on before its chunk has been checked. */
 export class WalrusCollection {
   readonly collectionId: string;
+  /** Whether it is encrypted. A client with a key opens public collections too. */
+  readonly isPrivate: boolean;
   readonly fileCount: number;
   /** The bytes of all files. */
   readonly size: number;
@@ -22,6 +26,7 @@ export class WalrusCollection {
   /** @internal */
   constructor(manifest: ManifestReader) {
     this.collectionId = manifest.collectionId;
+    this.isPrivate = manifest.root.isPrivate;
     this.fileCount = manifest.root.fileCount;
     this.size = manifest.root.size;
     this.#manifest = manifest;
@@ -36,6 +41,11 @@ export class WalrusCollection {
   async find(path: string, { signal }: CallOptions = {}): Promise<CollectionEntry | undefined> {
     const file = await this.#manifest.findFile(path, signal);
     return file && infoOf(file);
+  }
+
+  /** A SHA-256 in hex over its paths and their hashes. Unlike the id, it depends on no earlier version, encoding or key. */
+  getContentDigest({ signal }: CallOptions = {}): Promise<string> {
+    return contentDigestOf(this.#manifest.listFiles('', signal));
   }
 
   /** Reads a file, or a range of it, into memory. */
@@ -53,20 +63,42 @@ export class WalrusCollection {
     const file = await this.#manifest.findFile(path, signal);
     if (!file) throw new WalrusError('NotFound', `Collection ${this.collectionId} has no file ${JSON.stringify(path)}.`);
     // The only chunk of a file has the file's hash.
-    const whole = start === 0 && end >= file.size && file.chunks.length > 1 ? sha256.create() : undefined;
-    let position = 0;
-    for (const chunk of file.chunks) {
-      const [from, to] = [Math.max(start - position, 0), Math.min(end - position, chunk.length)];
-      position += chunk.length;
-      if (from >= to) continue;
-      const bytes = await this.#manifest.readChunk(chunk, signal);
+    const whole = start === 0 && end >= file.size && file.chunks.length > 1 ? startSha256(file.size) : undefined;
+    for (const { position, chunks } of runsOf(file, { start, end }, overheadOf(this))) {
+      const bytes = await this.#manifest.readChunks(chunks, signal);
       whole?.update(bytes);
-      if (whole && position === file.size) {
-        this.#manifest.check(() => demand(whole.digest().toHex() === file.sha256, `${JSON.stringify(path)} does not have its SHA-256`));
+      if (whole && position + bytes.length === file.size) {
+        const hash = await whole.finish();
+        this.#manifest.check(() => demand(hash === file.sha256, `${JSON.stringify(path)} does not have its SHA-256`));
       }
-      yield bytes.subarray(from, to);
+      yield bytes.subarray(Math.max(start - position, 0), end - position);
     }
   }
+}
+
+/** Chunks that follow each other in a blob. */
+interface Run {
+  /** Where the first one starts in the file. */
+  readonly position: number;
+  readonly chunks: Chunk[];
+}
+
+/** Groups the chunks that a range touches into requests of at most 4 MiB. */
+function runsOf(file: ManifestFile, { start, end }: Range, overhead: number): Run[] {
+  const runs: Run[] = [];
+  let position = 0;
+  for (const chunk of file.chunks) {
+    const next = position + chunk.length - overhead;
+    if (Math.max(start, position) < Math.min(end, next)) {
+      const run = runs.at(-1);
+      const last = run?.chunks.at(-1);
+      const follows = last?.blobId === chunk.blobId && last.offset + last.length === chunk.offset;
+      if (run && follows && next - run.position <= MAX_CHUNK_SIZE) run.chunks.push(chunk);
+      else runs.push({ position, chunks: [chunk] });
+    }
+    position = next;
+  }
+  return runs;
 }
 
 function infoOf({ path, contentType, size, sha256 }: ManifestFile): CollectionEntry {

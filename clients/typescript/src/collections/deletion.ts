@@ -3,18 +3,18 @@ import { hasCode, LaterVersionError, WalrusError } from '../errors.ts';
 import { getHoldings } from '../ledger/queries.ts';
 import type { Network } from '../network.ts';
 import type { ManifestFile } from './page.ts';
-import { ManifestReader } from './reader.ts';
+import { BLOCKED, ManifestReader, readRoot } from './reader.ts';
+import type { Root, SealedRoot } from './root.ts';
 
-const BLOCKED = 451;
 const MAX_NAMED = 10;
 
 const blockedCollection = json.record({ blobs: json.list(json.blobId) });
 
-/** A collection's packs. A blocked collection has no manifest. */
+/** A collection's packs. A blocked collection has no manifest, and neither has a private one without its key. */
 interface Contents {
   readonly id: string;
   readonly packs: readonly string[];
-  readonly manifest?: ManifestReader;
+  readonly manifest?: ManifestReader | undefined;
 }
 
 /** Decides which packs of a collection to delete, and reports what stays readable. */
@@ -68,11 +68,22 @@ export class CollectionDeletion {
 
   async #open(id: string): Promise<Contents> {
     try {
-      const manifest = await ManifestReader.open(this.#network, id, this.#network.trusts({}), this.#signal);
-      return { id, packs: [...manifest.root.blobs.keys()], manifest };
+      const root = await readRoot(this.#network, id, this.#network.trusts({}), this.#signal);
+      return { id, packs: [...root.blobs.keys()], manifest: await this.#unlock(id, root) };
     } catch (error) {
       if (error instanceof WalrusError && error.status === BLOCKED) return { id, packs: await this.#listBlockedPacks(id) };
       throw error;
+    }
+  }
+
+  /** The manifest only serves the report. A root whose encrypted part is invalid still protects the packs that it lists. */
+  async #unlock(id: string, root: Root | SealedRoot): Promise<ManifestReader | undefined> {
+    try {
+      return await ManifestReader.unlock(this.#network, id, root);
+    } catch (error) {
+      if (!hasCode(error, 'InvalidCollection')) throw error;
+      this.#network.warn(`The report of files that stay readable may be incomplete. ${error.message}`);
+      return undefined;
     }
   }
 

@@ -2,6 +2,7 @@
 
 import type { BcsReader } from '../encoding/bcs-reader.ts';
 import type { BcsWriter } from '../encoding/bcs-writer.ts';
+import { TAG_SIZE } from '../encryption/format.ts';
 import { demand } from '../errors.ts';
 import { findPathFault } from './paths.ts';
 
@@ -14,7 +15,7 @@ export interface ListedBlob {
   readonly size: number;
 }
 
-/** A range of a blob. */
+/** A range of a blob. In a private collection, it ends with a tag. */
 export interface Place {
   readonly blobId: string;
   readonly offset: number;
@@ -22,7 +23,13 @@ export interface Place {
 }
 
 export interface Chunk extends Place {
+  /** The hash of the plain bytes. */
   readonly sha256: string;
+}
+
+/** The bytes by which each place is longer than its content. */
+export function overheadOf({ isPrivate }: { readonly isPrivate: boolean }): number {
+  return isPrivate ? TAG_SIZE : 0;
 }
 
 export function readPath(reader: BcsReader): string {
@@ -32,12 +39,12 @@ export function readPath(reader: BcsReader): string {
   return path;
 }
 
-export function readPlace(reader: BcsReader, blobs: readonly ListedBlob[]): Place {
+export function readPlace(reader: BcsReader, blobs: readonly ListedBlob[], overhead: number): Place {
   const blob = blobs[reader.uleb()];
   const offset = reader.u32();
   const length = reader.u32();
   demand(blob !== undefined, 'a place names a blob that is not listed');
-  demand(length > 0 && length <= MAX_CHUNK_SIZE, 'a place is empty or longer than 4 MiB');
+  demand(length > overhead && length <= MAX_CHUNK_SIZE, 'a place is empty or longer than 4 MiB');
   demand(offset + length <= blob.size, 'a place ends outside its blob');
   return { blobId: blob.blobId, offset, length };
 }

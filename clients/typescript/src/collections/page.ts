@@ -4,7 +4,7 @@ import { BcsWriter } from '../encoding/bcs-writer.ts';
 import type { Bytes } from '../encoding/bytes.ts';
 import { compareBlobIds } from '../encoding/ids.ts';
 import { demand } from '../errors.ts';
-import { type Chunk, type ListedBlob, MAX_FILES_PER_PAGE, placeWriter, readPath, readPlace } from './manifest.ts';
+import { type Chunk, type ListedBlob, MAX_FILES_PER_PAGE, overheadOf, placeWriter, readPath, readPlace } from './manifest.ts';
 import { comparePaths, isContentType } from './paths.ts';
 import type { Root } from './root.ts';
 
@@ -29,7 +29,7 @@ export function parsePage(bytes: Uint8Array, root: Root, index: number): Manifes
     const listed = reader.vector(() => findListed(root, reader.blobId()));
     const count = reader.uleb();
     demand(count > 0 && count <= MAX_FILES_PER_PAGE, `a page has ${count} files`);
-    return { blobs: listed, files: Array.from({ length: count }, () => readFile(reader, listed)) };
+    return { blobs: listed, files: Array.from({ length: count }, () => readFile(reader, listed, overheadOf(root))) };
   });
   demand(
     ascends(blobs, (a, b) => compareBlobIds(a.blobId, b.blobId)),
@@ -68,15 +68,15 @@ function findListed(root: Root, blobId: string): ListedBlob {
   return blob;
 }
 
-function readFile(reader: BcsReader, blobs: readonly ListedBlob[]): ManifestFile {
+function readFile(reader: BcsReader, blobs: readonly ListedBlob[], overhead: number): ManifestFile {
   const path = readPath(reader);
   const contentType = reader.string();
   const size = reader.u53();
   const sha256 = reader.hash();
-  const places = reader.vector(() => readPlace(reader, blobs));
+  const places = reader.vector(() => readPlace(reader, blobs, overhead));
   const chunks = places.map((place) => ({ ...place, sha256: places.length > 1 ? reader.hash() : sha256 }));
   demand(isContentType(contentType), 'a content type is not 1 to 255 printable ASCII characters without a space at either end');
-  demand(size === sum(chunks, (chunk) => chunk.length), 'the size of a file is not that of its chunks');
+  demand(size === sum(chunks, (chunk) => chunk.length - overhead), 'the size of a file is not that of its chunks');
   demand(size > 0 || sha256 === HASH_OF_NOTHING, 'an empty file has the hash of other bytes');
   return { path, contentType, size, sha256, chunks };
 }

@@ -6,10 +6,12 @@ import { WalrusError } from '../errors.ts';
 import { getInfo, getLimits, requireSupport } from '../ledger/queries.ts';
 import type { Network } from '../network.ts';
 import { checkFiles } from './checks/checks.ts';
+import { CollectionCipher } from './cipher.ts';
 import type { Term } from './copies.ts';
-import { hashFiles, type InputFile } from './files.ts';
-import { chunkSizeOf, layOut } from './layout.ts';
-import { readPrevious } from './previous.ts';
+import type { InputFile } from './files.ts';
+import { hashFiles } from './hashing.ts';
+import { chunkSizeOf, layOut, type StorePacks } from './layout.ts';
+import { findPrevious, readPrevious } from './previous.ts';
 import type { PublishOptions } from './publish-options.ts';
 
 // Smaller packs would cost mostly overhead.
@@ -18,6 +20,9 @@ const MIN_PACK_SIZE = 1 << 20;
 /** Checks and hashes the files, and makes sure that the gateway will accept and serve their blobs. */
 export async function plan(network: Network, inputs: readonly InputFile[], term: Term, options: PublishOptions) {
   const { signal, onProgress } = options;
+  const { encryption } = network.options;
+  const cipher = encryption && new CollectionCipher(encryption.export());
+  const previous = await findPrevious(network, options);
   for (const warning of await checkFiles(inputs, signal)) network.warn(warning);
   if ((await getInfo(network.gateway, signal)).prices.readPricePerMib) {
     network.warn('Reads have a price on this network, and browsers cannot pay it. Only clients that pay can read these files.');
@@ -26,18 +31,19 @@ export async function plan(network: Network, inputs: readonly InputFile[], term:
   const { accepted, served } = await getLimits(network.gateway, signal);
   const blobSize = Math.min(maxBlobSize(await network.getShards(signal)), Math.max(accepted, MIN_PACK_SIZE));
   const onHashed = (bytes: number, totalBytes: number) => onProgress?.({ phase: 'hashing', bytes, totalBytes });
-  const hashed = await hashFiles(inputs, chunkSizeOf(blobSize), signal, onHashed);
-  const { encoding, earlier } = await readPrevious(network, hashed, term, options);
+  const hashed = await hashFiles(inputs, chunkSizeOf(blobSize), { cipher, signal, onProgress: onHashed });
+  const { encoding, earlier } = await readPrevious(network, previous, hashed, term, options);
   await requireSupport(network.gateway, encoding, signal);
 
   // A layout with digests in place of blob ids gives the sizes.
-  const { root, bytes } = await layOut(hashed, blobSize, earlier, async (packs) => {
+  const measure: StorePacks = async (packs) => {
     for (const pack of packs) requireWithin(pack.size, accepted, '--max-body-size');
     return packs.map((pack) => toBlobId(Uint8Array.fromHex(pack.digest)));
-  });
+  };
+  const { root, bytes } = await layOut(hashed, blobSize, earlier, measure, cipher);
   requireWithin(bytes.length, accepted, '--max-body-size');
   for (const { size } of [{ size: bytes.length }, ...root.blobs.values()]) requireWithin(size, served, '--max-blob-size');
-  return { hashed, blobSize, earlier, encoding };
+  return { hashed, blobSize, earlier, encoding, cipher };
 }
 
 function requireWithin(size: number, limit: number, option: string): void {

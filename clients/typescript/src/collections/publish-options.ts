@@ -1,8 +1,10 @@
 import type { BlobEncoding, CallOptions, Journal, LifetimeOptions, TransferProgress, TrustOptions } from '../options.ts';
 
 export interface PublishOptions extends CallOptions, LifetimeOptions, TrustOptions {
-  /** A public name of up to 255 characters. It does not change the id. */
+  /** A public name of up to 255 characters. It does not change the id, and is never encrypted. */
   readonly name?: string | undefined;
+  /** Lets a client without `encryption` publish although the previous version or the journal's last was private. */
+  readonly public?: boolean | undefined;
   /** If true, not even its owner can delete the collection before it expires. Only a permanent collection can be kept. */
   readonly permanent?: boolean | undefined;
   /**

@@ -8,10 +8,13 @@ import { demand, hasCode, parsing, WalrusError } from '../errors.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import type { Network } from '../network.ts';
 import { collect } from '../streams.ts';
+import type { CollectionCipher } from './cipher.ts';
 import type { Chunk } from './manifest.ts';
 import { type ManifestFile, parsePage } from './page.ts';
 import { comparePaths } from './paths.ts';
-import { findPage, MAX_ROOT_SIZE, parseRoot, type Root } from './root.ts';
+import { findPage, MAX_ROOT_SIZE, parseBody, parseRoot, type Root, type SealedRoot } from './root.ts';
+
+export const BLOCKED = 451;
 
 const CACHED_PAGES = 16;
 
@@ -20,27 +23,25 @@ export class ManifestReader {
   readonly collectionId: string;
   readonly root: Root;
   readonly #gateway: Gateway;
+  readonly #cipher: CollectionCipher | undefined;
   readonly #pages = new Map<number, ManifestFile[]>();
 
-  private constructor(gateway: Gateway, collectionId: string, root: Root) {
+  private constructor(gateway: Gateway, collectionId: string, root: Root, cipher?: CollectionCipher) {
     this.#gateway = gateway;
+    this.#cipher = cipher;
     this.collectionId = collectionId;
     this.root = root;
   }
 
-  static async open(network: Network, collectionId: string, isTrusted: boolean, signal: AbortSignal | undefined): Promise<ManifestReader> {
-    const parts: Bytes[] = [];
-    for await (const part of download(network.gateway, requireBlobId(collectionId), { start: 0, end: MAX_ROOT_SIZE + 1 }, signal)) {
-      parts.push(part);
-    }
-    const bytes = concat(parts);
-    // A longer blob has been cut, and is no root whatever its id.
-    if (!isTrusted && bytes.length <= MAX_ROOT_SIZE && !(await isFullBlob(network, collectionId, bytes, signal))) {
-      if (!(await network.findCompactBlob(collectionId, signal))) throw mismatchError(collectionId);
-      throw new WalrusError('InvalidCollection', `Blob ${collectionId} is compact or balanced, so it is not the root of a collection.`);
-    }
-    const root = parsing('InvalidCollection', `Collection ${collectionId}`, () => parseRoot(bytes));
-    return new ManifestReader(network.gateway, collectionId, root);
+  /** Undefined if the root is private, and the client does not have its key. */
+  static async unlock(network: Network, collectionId: string, root: Root | SealedRoot): Promise<ManifestReader | undefined> {
+    if (!('sealed' in root)) return new ManifestReader(network.gateway, collectionId, root);
+    const { encryption } = network.options;
+    const cipher = encryption && new (await import('./cipher.ts')).CollectionCipher(encryption.export());
+    const body = await cipher?.openRoot(root);
+    if (!body) return undefined;
+    const opened = parsing('InvalidCollection', `Collection ${collectionId}`, () => parseBody(body, root));
+    return new ManifestReader(network.gateway, collectionId, opened, cipher);
   }
 
   async findFile(path: string, signal: AbortSignal | undefined): Promise<ManifestFile | undefined> {
@@ -64,9 +65,19 @@ export class ManifestReader {
     this.check(() => demand(prefix !== '' || left.files + left.bytes === 0, 'its pages have fewer files or bytes than its root says'));
   }
 
-  async readChunk({ blobId, offset, length, sha256 }: Chunk, signal: AbortSignal | undefined): Promise<Bytes> {
-    const bytes = await collect(download(this.#gateway, blobId, { start: offset, end: offset + length }, signal));
-    if (bytes.length === length && (await sha256Of(bytes)) === sha256) return bytes;
+  /** Fetches chunks that follow each other in one blob with one request, and returns their plain bytes. */
+  async readChunks(chunks: readonly Chunk[], signal: AbortSignal | undefined): Promise<Bytes> {
+    const { blobId, offset: start } = itemAt(chunks, 0);
+    const bytes = await collect(download(this.#gateway, blobId, { start, end: start + sum(chunks, (chunk) => chunk.length) }, signal));
+    const plain = await Promise.all(chunks.map((chunk) => this.openChunk(chunk, bytes.subarray(chunk.offset - start))));
+    return this.#cipher ? concat(plain) : bytes;
+  }
+
+  /** Checks the chunk with which these stored bytes start, and returns its plain bytes. */
+  async openChunk({ blobId, offset, length, sha256 }: Chunk, bytes: Bytes): Promise<Bytes> {
+    const stored = bytes.subarray(0, length);
+    const plain = this.#cipher ? await this.#cipher.openChunk(stored, sha256) : stored;
+    if (plain && stored.length === length && (await sha256Of(plain)) === sha256) return plain;
     const place = `Bytes ${offset} to ${offset + length} of blob ${blobId}`;
     throw new WalrusError('VerificationFailed', `${place} do not have the SHA-256 that collection ${this.collectionId} lists.`);
   }
@@ -88,14 +99,30 @@ export class ManifestReader {
 
   async #readPage(index: number, signal: AbortSignal | undefined): Promise<ManifestFile[]> {
     const { content } = itemAt(this.root.pages, index);
-    const bytes = content instanceof Uint8Array ? content : await this.readChunk(content, signal);
+    const bytes = content instanceof Uint8Array ? content : await this.readChunks([content], signal);
     return this.check(() => parsePage(bytes, this.root, index));
   }
 }
 
+/** Fetches a root, and checks it against its id unless the gateway is trusted. It needs no key. */
+export async function readRoot(
+  network: Network,
+  collectionId: string,
+  isTrusted: boolean,
+  signal: AbortSignal | undefined,
+): Promise<Root | SealedRoot> {
+  const bytes = await collect(download(network.gateway, requireBlobId(collectionId), { start: 0, end: MAX_ROOT_SIZE + 1 }, signal));
+  // A longer blob has been cut, and is no root whatever its id.
+  if (!isTrusted && bytes.length <= MAX_ROOT_SIZE && !(await isFullBlob(network, collectionId, bytes, signal))) {
+    if (!(await network.findCompactBlob(collectionId, signal))) throw mismatchError(collectionId);
+    throw new WalrusError('InvalidCollection', `Blob ${collectionId} is compact or balanced, so it is not the root of a collection.`);
+  }
+  return parsing('InvalidCollection', `Collection ${collectionId}`, () => parseRoot(bytes));
+}
+
 /** Every blob that a collection needs, with the root last. */
 export async function getBlobsOf(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<string[]> {
-  const { root } = await ManifestReader.open(network, collectionId, network.trusts({}), signal);
+  const root = await readRoot(network, collectionId, network.trusts({}), signal);
   return [...root.blobs.keys(), collectionId];
 }
 

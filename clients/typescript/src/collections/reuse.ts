@@ -1,6 +1,7 @@
 import { sum } from '../arrays.ts';
-import type { HashedFile, Piece } from './files.ts';
+import type { HashedFile } from './hashing.ts';
 import type { Chunk, ListedBlob } from './manifest.ts';
+import type { Piece } from './packs.ts';
 import type { Root } from './root.ts';
 
 // Every blob costs more than this in overhead.

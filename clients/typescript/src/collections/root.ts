@@ -4,13 +4,26 @@ import { BcsWriter } from '../encoding/bcs-writer.ts';
 import { type Bytes, utf8 } from '../encoding/bytes.ts';
 import { compareBlobIds } from '../encoding/ids.ts';
 import { demand, LaterVersionError } from '../errors.ts';
-import { type Chunk, type ListedBlob, MAX_CHUNK_SIZE, MAX_FILES_PER_PAGE, placeWriter, readPath, readPlace } from './manifest.ts';
+import {
+  type Chunk,
+  type ListedBlob,
+  MAX_CHUNK_SIZE,
+  MAX_FILES_PER_PAGE,
+  overheadOf,
+  placeWriter,
+  readPath,
+  readPlace,
+} from './manifest.ts';
 import { comparePaths } from './paths.ts';
 
 export const MAX_ROOT_SIZE = 16 << 20;
 
 export const MAGIC = 'WCOL';
-const VERSION = 1;
+const PUBLIC = 1;
+const PRIVATE = 2;
+const SALT_SIZE = 32;
+// The body of an empty collection, and its tag.
+const MIN_SEALED_SIZE = 33;
 
 export interface PageRef {
   readonly firstPath: string;
@@ -20,6 +33,7 @@ export interface PageRef {
 
 /** The blob whose id is the collection's. */
 export interface Root {
+  readonly isPrivate: boolean;
   readonly fileCount: number;
   readonly size: number;
   /** By ascending id. */
@@ -27,42 +41,44 @@ export interface Root {
   readonly pages: readonly PageRef[];
 }
 
-/** Throws a `FormatError` unless the root keeps every rule of collections 1. */
-export function parseRoot(bytes: Uint8Array): Root {
+/** The root of a private collection, as anyone can read it (collections 7). */
+export interface SealedRoot extends Pick<Root, 'blobs'> {
+  readonly head: Bytes;
+  readonly salt: Bytes;
+  readonly sealed: Bytes;
+}
+
+type Totals = Pick<Root, 'fileCount' | 'size'>;
+
+/** Throws a `FormatError` unless the root keeps every rule that can be checked without a key. */
+export function parseRoot(bytes: Bytes): Root | SealedRoot {
   demand(String.fromCharCode(...bytes.subarray(0, MAGIC.length)) === MAGIC, 'the blob is not the root of a collection');
   demand(bytes.length <= MAX_ROOT_SIZE, 'its root is larger than 16 MiB');
-  return BcsReader.whole(bytes.subarray(MAGIC.length), (reader) => {
+  return BcsReader.whole(bytes, (reader) => {
+    reader.fixed(MAGIC.length);
     const version = reader.u8();
-    const mismatch = `it has version ${version}, and this client reads version ${VERSION}`;
-    if (version > VERSION) throw new LaterVersionError(mismatch);
-    demand(version === VERSION, mismatch);
-    const fileCount = reader.u53();
-    const size = reader.u53();
-    const blobs = reader.vector(() => readListed(reader));
-    const pages = reader.vector(() => readPageRef(reader, blobs));
-    demand(
-      ascends(blobs, (a, b) => compareBlobIds(a.blobId, b.blobId)),
-      'the blobs of its root are out of order',
-    );
-    demand(
-      ascends(pages, (a, b) => comparePaths(a.firstPath, b.firstPath)),
-      'its pages are out of order',
-    );
-    demand(fileCount >= pages.length && fileCount <= pages.length * MAX_FILES_PER_PAGE, 'its pages cannot hold its number of files');
-    return { fileCount, size, blobs: new Map(blobs.map((blob) => [blob.blobId, blob])), pages };
+    if (version === PRIVATE) return readSealed(reader, bytes);
+    const mismatch = `it has version ${version}, and this client reads versions ${PUBLIC} and ${PRIVATE}`;
+    if (version > PRIVATE) throw new LaterVersionError(mismatch);
+    demand(version === PUBLIC, mismatch);
+    return readPages(reader, { isPrivate: false, ...readTotals(reader), blobs: readBlobs(reader) });
   });
 }
 
-export function writeRoot({ fileCount, size, blobs, pages }: Root): Bytes {
-  const writer = new BcsWriter().fixed(utf8(MAGIC)).u8(VERSION).u64(fileCount).u64(size);
-  const writePlace = placeWriter(writer, [...blobs.keys()]);
-  writer.vector([...blobs.values()], (blob) => writer.blobId(blob.blobId).u32(blob.size));
-  writer.vector(pages, ({ firstPath, content }) => {
-    const isInline = content instanceof Uint8Array;
-    writer.string(firstPath).bool(!isInline);
-    return isInline ? writer.bytes(content) : writePlace(content).hash(content.sha256);
-  });
-  return writer.toBytes();
+/** Reads the decrypted body of a private root. */
+export function parseBody(body: Uint8Array, { blobs }: SealedRoot): Root {
+  return BcsReader.whole(body, (reader) => readPages(reader, { isPrivate: true, ...readTotals(reader), blobs }));
+}
+
+export function writeRoot(root: Root): Bytes {
+  const writer = new BcsWriter().fixed(utf8(MAGIC)).u8(PUBLIC).u64(root.fileCount).u64(root.size);
+  return writePages(writeBlobs(writer, root), root).toBytes();
+}
+
+/** Returns the part of a private root that stays plain, and the part to encrypt. */
+export function writePrivateRoot(root: Root): [head: Bytes, body: Bytes] {
+  const head = writeBlobs(new BcsWriter().fixed(utf8(MAGIC)).u8(PRIVATE), root);
+  return [head.toBytes(), writePages(new BcsWriter().u64(root.fileCount).u64(root.size), root).toBytes()];
 }
 
 /** The only page that can have a path, or -1 if the path comes before all. */
@@ -76,16 +92,62 @@ export function findPage({ pages }: Root, path: string): number {
   return low - 1;
 }
 
+function writeBlobs(writer: BcsWriter, { blobs }: Root): BcsWriter {
+  return writer.vector([...blobs.values()], (blob) => writer.blobId(blob.blobId).u32(blob.size));
+}
+
+function writePages(writer: BcsWriter, { blobs, pages }: Root): BcsWriter {
+  const writePlace = placeWriter(writer, [...blobs.keys()]);
+  return writer.vector(pages, ({ firstPath, content }) => {
+    const isInline = content instanceof Uint8Array;
+    writer.string(firstPath).bool(!isInline);
+    return isInline ? writer.bytes(content) : writePlace(content).hash(content.sha256);
+  });
+}
+
+function readSealed(reader: BcsReader, bytes: Bytes): SealedRoot {
+  const [blobs, list] = reader.withBytes(() => readBlobs(reader));
+  const head = bytes.subarray(0, MAGIC.length + 1 + list.length);
+  const rest = bytes.subarray(head.length);
+  reader.fixed(Math.max(rest.length, SALT_SIZE + MIN_SEALED_SIZE));
+  return { blobs, head, salt: rest.subarray(0, SALT_SIZE), sealed: rest.subarray(SALT_SIZE) };
+}
+
+function readTotals(reader: BcsReader): Totals {
+  return { fileCount: reader.u53(), size: reader.u53() };
+}
+
+function readBlobs(reader: BcsReader): Root['blobs'] {
+  const blobs = reader.vector(() => readListed(reader));
+  demand(
+    ascends(blobs, (a, b) => compareBlobIds(a.blobId, b.blobId)),
+    'the blobs of its root are out of order',
+  );
+  return new Map(blobs.map((blob) => [blob.blobId, blob]));
+}
+
+function readPages(reader: BcsReader, start: Omit<Root, 'pages'>): Root {
+  const { fileCount } = start;
+  const blobs = [...start.blobs.values()];
+  const pages = reader.vector(() => readPageRef(reader, blobs, overheadOf(start)));
+  demand(
+    ascends(pages, (a, b) => comparePaths(a.firstPath, b.firstPath)),
+    'its pages are out of order',
+  );
+  demand(fileCount >= pages.length && fileCount <= pages.length * MAX_FILES_PER_PAGE, 'its pages cannot hold its number of files');
+  return { ...start, pages };
+}
+
 function readListed(reader: BcsReader): ListedBlob {
   const blob = { blobId: reader.blobId(), size: reader.u32() };
   demand(blob.size > 0, 'it lists an empty blob');
   return blob;
 }
 
-function readPageRef(reader: BcsReader, blobs: readonly ListedBlob[]): PageRef {
+function readPageRef(reader: BcsReader, blobs: readonly ListedBlob[], overhead: number): PageRef {
   const firstPath = readPath(reader);
   const isStored = reader.bool();
-  if (isStored) return { firstPath, content: { ...readPlace(reader, blobs), sha256: reader.hash() } };
+  if (isStored) return { firstPath, content: { ...readPlace(reader, blobs, overhead), sha256: reader.hash() } };
   const content = reader.bytes();
   demand(content.length > 0 && content.length <= MAX_CHUNK_SIZE, 'a page is empty or larger than 4 MiB');
   return { firstPath, content };

@@ -102,9 +102,9 @@ function versionTests(server: TestServer): void {
     const walrus = await server.owner();
     const { collectionId } = await walrus.collections.publish({ a: random.bytes(10) });
     const later = await walrus.read(collectionId);
-    later[MAGIC.length] = 2;
+    later[MAGIC.length] = 3;
     await walrus.store(later, { contentType: ROOT_TYPE });
-    await failure(walrus.collections.delete(collectionId), 'InvalidCollection', /has version 2/);
+    await failure(walrus.collections.delete(collectionId), 'InvalidCollection', /has version 3/);
     assert.equal(await server.countBlobs(walrus), 3);
   });
 

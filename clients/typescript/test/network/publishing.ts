@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hashFiles, inputsOf } from '../../src/collections/files.ts';
+import { inputsOf } from '../../src/collections/files.ts';
+import { hashFiles } from '../../src/collections/hashing.ts';
 import { layOut } from '../../src/collections/layout.ts';
 import { WalrusClient } from '../../src/index.ts';
 import { readFolder } from '../../src/node.ts';
@@ -78,7 +79,7 @@ function updateTests(server: TestServer): void {
     const { walrus, warnings } = await watch(server);
     const files = { 'app.js': 'wanted' };
     const planted = await server.client().store('forged', { permanent: true, epochs: 20 });
-    const hashed = await hashFiles(inputsOf(files), MIB, undefined, () => undefined);
+    const hashed = await hashFiles(inputsOf(files), MIB);
     const lie = await layOut(hashed, MIB, undefined, async () => [planted.blobId]);
     const { blobId: previous } = await server.client().store(lie.bytes);
     const { collectionId } = await walrus.collections.publish(files, { previous, epochs: 2 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
+import { parseRoot, type Root } from '../../src/collections/root.ts';
 import { WalrusError, type WalrusErrorCode } from '../../src/index.ts';
 
 /** Returns the error with which the call fails. */
@@ -16,6 +17,12 @@ export async function failure(call: Promise<unknown>, code: WalrusErrorCode, mes
 /** Unlike `deepEqual`, it does not print megabytes when they differ. */
 export function assertBytes(actual: Uint8Array, expected: Uint8Array): void {
   assert.deepEqual({ length: actual.length, sha256: sha256(actual) }, { length: expected.length, sha256: sha256(expected) });
+}
+
+export function parsePublicRoot(bytes: Uint8Array): Root {
+  const root = parseRoot(Uint8Array.from(bytes));
+  assert.ok(!('sealed' in root));
+  return root;
 }
 
 export function sha256(bytes: Uint8Array | string): string {

@@ -1,8 +1,10 @@
 import { computeBlobId } from '../../src/blobs/blob-id.ts';
 import { maxBlobSize } from '../../src/blobs/geometry.ts';
-import { type CollectionFiles, hashFiles, inputsOf } from '../../src/collections/files.ts';
-import { chunkSizeOf, layOut } from '../../src/collections/layout.ts';
-import { WalrusClient, type WalrusClientOptions } from '../../src/index.ts';
+import { CollectionCipher } from '../../src/collections/cipher.ts';
+import { type CollectionFiles, inputsOf } from '../../src/collections/files.ts';
+import { hashFiles } from '../../src/collections/hashing.ts';
+import { chunkSizeOf, layOut, type StorePacks } from '../../src/collections/layout.ts';
+import { type EncryptionKey, WalrusClient, type WalrusClientOptions } from '../../src/index.ts';
 
 export function infoOf(nShards: number) {
   const time = new Date().toISOString();
@@ -19,6 +21,7 @@ export class MemoryGateway {
   readonly metadata = new Map<string, Uint8Array<ArrayBuffer>>();
   readonly shards: number;
   sentBytes = 0;
+  requests = 0;
 
   constructor(shards = 4) {
     this.shards = shards;
@@ -36,11 +39,11 @@ export class MemoryGateway {
   }
 
   /** A small `blobSize` makes many chunks and packs of few bytes. */
-  async addCollection(files: CollectionFiles, blobSize = maxBlobSize(this.shards)) {
-    const hashed = await hashFiles(inputsOf(files), chunkSizeOf(blobSize), undefined, () => undefined);
-    const { root, bytes } = await layOut(hashed, blobSize, undefined, (packs) =>
-      Promise.all(packs.map(async (pack) => this.add(await pack.read()))),
-    );
+  async addCollection(files: CollectionFiles, blobSize = maxBlobSize(this.shards), key?: EncryptionKey) {
+    const cipher = key && new CollectionCipher(key.export());
+    const hashed = await hashFiles(inputsOf(files), chunkSizeOf(blobSize), { cipher });
+    const store: StorePacks = (packs) => Promise.all(packs.map(async (pack) => this.add(await pack.read())));
+    const { root, bytes } = await layOut(hashed, blobSize, undefined, store, cipher);
     return { root, bytes, collectionId: await this.add(bytes) };
   }
 
@@ -56,6 +59,7 @@ export class MemoryGateway {
     if (!blob) return new Response('no such blob', { status: 404 });
     const [, first, last] = /^bytes=(\d+)-(\d*)$/.exec(headers.get('Range') ?? '') ?? [];
     const part = blob.subarray(Number(first ?? 0), last ? Number(last) + 1 : undefined);
+    this.requests++;
     this.sentBytes += part.length;
     if (first === undefined || blob.length === 0) return new Response(part);
     if (part.length === 0) return new Response(null, { status: 416 });
