@@ -42,7 +42,7 @@ test('storing and reading add at most 30 KB to a bundle, and load neither curves
   assert.ok(size <= MAX_GZIPPED_BYTES, `${size} bytes`);
   assert.ok(sources.includes('src/blobs/upload.ts'));
   assert.deepEqual(
-    sources.filter((path) => /@noble\/curves|walrus-wasm/.test(path)),
+    sources.filter((path) => /@noble\/curves|walrus-wasm|collections\/(cipher|cut)/.test(path)),
     [],
   );
 });

@@ -52,7 +52,8 @@ test('a type comes from the caller, the extension, or JSON in a name without a d
     ['a.b/4', '{', 'application/octet-stream'],
     ['a.b/5', '', 'application/octet-stream'],
     ['a.b/6', '\ufeff{}', 'application/octet-stream'],
-    ['a.b/7', `[${' '.repeat(4000)}]`, 'application/octet-stream'],
+    ['a.b/7', `[${' '.repeat(3999)}]`, 'application/octet-stream'],
+    ['a.b/8', `[${' '.repeat(3998)}]`, 'application/json'],
     ['b.', '{}', 'application/octet-stream'],
     ['b.constructor', '{}', 'application/octet-stream'],
     ['b.tar.gz', '', 'application/gzip'],
@@ -66,11 +67,11 @@ test('a type comes from the caller, the extension, or JSON in a name without a d
 });
 
 test('chunks are packed in the order of their paths, and equal ones once', async () => {
-  const [a, b, c] = ['a'.repeat(600), 'b'.repeat(400), 'c'.repeat(1000)];
+  const [a, b, c] = ['a'.repeat(600), 'b'.repeat(400), 'c'.repeat(984)];
   const { packs, files } = await new Shelf().publish({ z: `${c}${c}z`, c: a, b, a, empty: '' }, 1000);
   assert.deepEqual(
     packs.map((pack) => textOf(pack.bytes)),
-    [a + b, c, 'z'],
+    [a + b, `${c}z`],
   );
   assert.equal(packs[0]?.digest, sha256(Uint8Array.fromHex(sha256(a) + sha256(b))));
   assert.deepEqual(
@@ -79,13 +80,25 @@ test('chunks are packed in the order of their paths, and equal ones once', async
   );
 });
 
-test('chunks have at most 4 MiB, and packs 16 MiB', async () => {
-  const { chunks, sizes } = await new Shelf().publish({ a: random.bytes(16 * MIB + 1) }, 1000 * MIB);
+test('chunks leave room for a tag in 4 MiB, and packs have at most 16 MiB', async () => {
+  // Equal bytes have no cut, and these chunks differ in their first byte.
+  const [a, longest] = [new Uint8Array(16 * MIB + 1), 4 * MIB - 16];
+  for (let index = 0; index < 4; index++) a[index * longest] = index;
+  const { chunks, sizes } = await new Shelf().publish({ a }, 1000 * MIB);
   assert.deepEqual(
     chunks.map((chunk) => chunk.length),
-    [4 * MIB, 4 * MIB, 4 * MIB, 4 * MIB, 1],
+    [longest, longest, longest, longest, 65],
   );
-  assert.deepEqual(sizes, [16 * MIB, 1]);
+  assert.deepEqual(sizes, [4 * longest, 65]);
+});
+
+test('an insertion into a large file sends only the chunks around it', async () => {
+  const [shelf, a] = [new Shelf(), random.bytes(20 * MIB)];
+  const first = await shelf.publish({ a }, 16 * MIB);
+  const patched = Buffer.concat([a.subarray(0, MIB), random.bytes(100), a.subarray(MIB)]);
+  const second = await shelf.publish({ a: patched }, 16 * MIB, { ...first, allowLeftovers: true });
+  const known = new Set(first.chunks.map((chunk) => chunk.blobId));
+  assert.ok(second.chunks.filter((chunk) => !known.has(chunk.blobId)).length <= 2, `${second.sizes} bytes`);
 });
 
 test('an empty collection has no page and no blob', async () => {
@@ -126,7 +139,8 @@ test('many pages get packs of their own, and with leftovers a new version holds 
 
 test('with leftovers, an earlier blob stays if it is usable, half needed, and not small beside new chunks', async () => {
   const shelf = new Shelf();
-  const [a, b, small] = [random.bytes(512 * KIB), random.bytes(512 * KIB), random.bytes(10)];
+  // Equal bytes have no cut, so each file is one chunk.
+  const [a, b, small] = [new Uint8Array(512 * KIB), new Uint8Array(512 * KIB).fill(1), random.bytes(10)];
   const first = await shelf.publish({ a, b, small }, MIB);
   const sent = async (content: CollectionFiles, earlier = first) =>
     (await shelf.publish(content, MIB, { ...earlier, allowLeftovers: true })).sizes;
@@ -187,7 +201,7 @@ test('changing one of 3,000 files of 1 MB sends under 1 %', async (t) => {
 
 test('a folder beyond the limits of a page or root is refused', async () => {
   await assert.rejects(new Shelf().publish({ 'big.bin': random.bytes(10_000) }, 200), /File "big.bin" is too large/);
-  await assert.rejects(new Shelf().publish({ 286: random.bytes(900), a: random.bytes(900) }, 450), /One root cannot list 4 blobs/);
+  await assert.rejects(new Shelf().publish({ 286: random.bytes(900), a: random.bytes(900) }, 450), /One root cannot list 6 blobs/);
 });
 
 test('a file that changes between hashing and storing is named', async () => {

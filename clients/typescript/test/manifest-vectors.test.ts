@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { writeRoot } from '../src/collections/root.ts';
+import { writeRoot } from '../src/collections/write-root.ts';
 import { parsing } from '../src/errors.ts';
 import { parsePublicRoot } from './support/checks.ts';
 import { MemoryGateway } from './support/memory-gateway.ts';

@@ -6,6 +6,7 @@ import { encryptionTests } from './network/encryption.ts';
 import { genesisTests } from './network/genesis.ts';
 import { ignoringTests } from './network/ignoring.ts';
 import { keepingTests } from './network/keeping.ts';
+import { privateCollectionTests } from './network/private-collections.ts';
 import { publishingTests } from './network/publishing.ts';
 import { siteLifetimeTests, siteTests } from './network/sites.ts';
 import { stakingTests } from './network/staking.ts';
@@ -21,6 +22,7 @@ describe('a real network', () => {
   describe('encryption', () => encryptionTests(server));
   describe('collections', () => collectionTests(server));
   describe('publishing', () => publishingTests(server));
+  describe('private collections', () => privateCollectionTests(server));
   describe('ignore rules', () => ignoringTests(server));
   describe('the compact encoding', () => compactTests(server));
   describe('sites', () => siteTests(server));

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { itemAt } from '../src/arrays.ts';
 import { parsePage, writePage } from '../src/collections/page.ts';
-import { writeRoot } from '../src/collections/root.ts';
+import { writeRoot } from '../src/collections/write-root.ts';
 import { concat, utf8 } from '../src/encoding/bytes.ts';
+import { EncryptionKey } from '../src/index.ts';
 import { assertBytes, failure, flipped, sha256, textOf } from './support/checks.ts';
 import { MemoryGateway } from './support/memory-gateway.ts';
 import { Random } from './support/random.ts';
@@ -17,17 +18,29 @@ const manyFiles = Object.fromEntries(Array.from({ length: 1200 }, (_, index) => 
 test('every range of a file is read from the chunks that it touches', async () => {
   const gateway = new MemoryGateway();
   const collection = await gateway.client().collections.open((await gateway.addCollection({ long, empty: '' }, 1000)).collectionId);
-  for (const offset of [0, 1, 999, 1000, 2499, 2500, 9000]) {
-    for (const length of [0, 1, 1000, 1001, 9000]) {
+  for (const offset of [0, 1, 983, 984, 2499, 2500, 9000]) {
+    for (const length of [0, 1, 984, 985, 9000]) {
       assertBytes(await collection.read('long', { offset, length }), long.subarray(offset, offset + length));
     }
   }
   assertBytes(concat(await Array.fromAsync(await collection.openRead('long', { offset: 7 }))), long.subarray(7));
   assertBytes(await collection.read('empty'), new Uint8Array());
   gateway.sentBytes = 0;
-  await collection.read('long', { offset: 1000, length: 1000 });
-  assert.equal(gateway.sentBytes, 1000);
+  await collection.read('long', { offset: 984, length: 984 });
+  assert.equal(gateway.sentBytes, 984);
 });
+
+for (const encryption of [undefined, new EncryptionKey(random.bytes(32))]) {
+  test(`neighboring ${encryption ? 'private' : 'public'} chunks are fetched together, up to 4 MiB at a time`, async () => {
+    const [gateway, big] = [new MemoryGateway(22), new Random('neighbors').bytes(6_000_000)];
+    const { collectionId } = await gateway.addCollection({ big }, 7_000_000, encryption);
+    const collection = await gateway.client({ encryption }).collections.open(collectionId);
+    gateway.requests = 0;
+    assertBytes(await collection.read('big'), big);
+    assert.equal(gateway.requests, 2);
+    assertBytes(await collection.read('big', { offset: 1_500_000, length: 2_000_000 }), big.subarray(1_500_000, 3_500_000));
+  });
+}
 
 test('a stream fetches chunks on demand, and stops when it is cancelled', async () => {
   const gateway = new MemoryGateway();
@@ -36,7 +49,7 @@ test('a stream fetches chunks on demand, and stops when it is cancelled', async 
   const reader = (await collection.openRead('long')).getReader();
   await reader.read();
   await reader.cancel();
-  assert.equal(gateway.sentBytes, 1000);
+  assert.equal(gateway.sentBytes, 984);
 
   const cancellation = new AbortController();
   const stream = await collection.openRead('long', { signal: cancellation.signal });
@@ -87,7 +100,7 @@ test('even a trusted gateway cannot change any byte of a chunk', async () => {
     const bytes = gateway.blobs.get(blobId) ?? assert.fail();
     for (const lie of [...[...bytes.keys()].map((index) => flipped(bytes, index)), bytes.subarray(0, -1), new Uint8Array()]) {
       gateway.blobs.set(blobId, lie);
-      await failure(collection.read('file', { offset: 399, length: 2 }), 'VerificationFailed', /do not have the SHA-256/);
+      await failure(collection.read('file', { offset: 383, length: 2 }), 'VerificationFailed', /do not have the SHA-256/);
     }
     gateway.blobs.set(blobId, bytes);
   }

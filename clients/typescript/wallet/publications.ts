@@ -4,7 +4,7 @@ import { listOthers } from '../src/account/delete.ts';
 import { itemAt, least } from '../src/arrays.ts';
 import { assuredEnd, findOwnCopy, isOfCollection, PART_TYPE, ROOT_TYPE } from '../src/collections/copies.ts';
 import { CollectionDeletion } from '../src/collections/deletion.ts';
-import { readRoot } from '../src/collections/reader.ts';
+import { readRoot } from '../src/collections/read-root.ts';
 import type { Gateway } from '../src/gateway/gateway.ts';
 import { type BlobObject, getHoldings } from '../src/ledger/queries.ts';
 import { MAX_COMMANDS, Transaction } from '../src/ledger/transaction.ts';

@@ -62,13 +62,15 @@ internal sealed class BlobContents(LedgerReplica replica, ReadingCommittees comm
         }
     }
 
-    /// <summary>Lists the entries of a collection's folder, starting at the given name.</summary>
+    /// <summary>Lists the entries of a collection's folder, starting at the given name. A private collection shows none.</summary>
     internal async Task<CollectionFolder> ListFolderAsync(
         BlobId id, string folder, string from, int count, CancellationToken cancellationToken)
     {
         try
         {
             Manifest collection = await OpenCollectionAsync(id, cancellationToken);
+            if (collection.Root.IsPrivate)
+                return new CollectionFolder(collection, []);
             FolderEntry[] entries = await collection.ListAsync(folder, from, cancellationToken).Take(count).ToArrayAsync(cancellationToken);
             return new CollectionFolder(collection, entries);
         }
@@ -79,11 +81,12 @@ internal sealed class BlobContents(LedgerReplica replica, ReadingCommittees comm
     }
 
     /// <summary>Lists the blobs that a collection needs, including its root. Returns null if the root cannot be read.</summary>
-    internal async Task<BlobId[]?> ListPartsAsync(BlobId id, CancellationToken cancellationToken)
+    internal async Task<CollectionParts?> ListPartsAsync(BlobId id, CancellationToken cancellationToken)
     {
         try
         {
-            return [.. (await OpenCollectionAsync(id, cancellationToken)).Blobs];
+            Manifest collection = await OpenCollectionAsync(id, cancellationToken);
+            return new CollectionParts([.. collection.Blobs], collection.Root.IsPrivate);
         }
         catch (Exception ex) when (IsRefusal(ex) || ex is InvalidManifestException)
         {
@@ -174,6 +177,9 @@ internal sealed class BlobContents(LedgerReplica replica, ReadingCommittees comm
 
     private sealed class UnreadableException(string message) : Exception(message);
 }
+
+/// <summary>What a collection's root shows without a key.</summary>
+internal sealed record CollectionParts(BlobId[] Blobs, bool IsPrivate);
 
 /// <summary>The entries of a collection's folder, or the reason why the folder cannot be shown.</summary>
 internal sealed record CollectionFolder(Manifest? Collection, FolderEntry[] Entries, string? Problem = null);

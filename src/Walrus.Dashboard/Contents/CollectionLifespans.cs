@@ -26,12 +26,12 @@ internal sealed class CollectionLifespans(LedgerReplica replica, BlobContents co
             return root;
         if (!_known.TryGetValue(collection, out Known? known) || known.IsDueForRetry)
             known = await ReadAsync(collection, cancellationToken);
-        if (known.Blobs is not { } blobs)
+        if (known.Parts is not (var blobs, var isPrivate))
             return root with { IsOfRootOnly = true };
         if (known.Last is var (seen, last) && !Lifespan.IsOutdated(seen, head, blobs.Length))
             return last;
 
-        Lifespan lifespan = Lifespan.Read(replica, blobs);
+        Lifespan lifespan = Lifespan.Read(replica, blobs) with { IsPrivate = isPrivate };
         _known.TryUpdate(collection, known with { Last = (head, lifespan) }, known);
         return lifespan;
     }
@@ -44,7 +44,7 @@ internal sealed class CollectionLifespans(LedgerReplica replica, BlobContents co
         try
         {
             Known known = new(await contents.ListPartsAsync(collection, cancellationToken), TimeProvider.System.GetTimestamp());
-            if (_known.Count >= MaxCollections || _known.Values.Sum(static other => other.Blobs?.Length ?? 0) >= MaxBlobs)
+            if (_known.Count >= MaxCollections || _known.Values.Sum(static other => other.Parts?.Blobs.Length ?? 0) >= MaxBlobs)
                 _known.Clear();
             return _known[collection] = known;
         }
@@ -54,12 +54,12 @@ internal sealed class CollectionLifespans(LedgerReplica replica, BlobContents co
         }
     }
 
-    /// <param name="Blobs">The collection's blobs, or null if its root could not be read.</param>
+    /// <param name="Parts">The collection's blobs, or null if its root could not be read.</param>
     /// <param name="ReadAt">The timestamp of that read.</param>
-    private sealed record Known(BlobId[]? Blobs, long ReadAt)
+    private sealed record Known(CollectionParts? Parts, long ReadAt)
     {
         public (LedgerHead Head, Lifespan Lifespan)? Last { get; init; }
 
-        public bool IsDueForRetry => Blobs is null && TimeProvider.System.GetElapsedTime(ReadAt) > RetryPause;
+        public bool IsDueForRetry => Parts is null && TimeProvider.System.GetElapsedTime(ReadAt) > RetryPause;
     }
 }

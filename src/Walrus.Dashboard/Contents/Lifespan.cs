@@ -19,6 +19,9 @@ internal sealed record Lifespan(uint? Ends, ulong? Funds, bool IsRunningLow, Blo
     /// <summary>Whether a collection's parts are unknown, so that it may end earlier than this.</summary>
     public bool IsOfRootOnly { get; init; }
 
+    /// <summary>Whether the blobs are known to be those of a private collection.</summary>
+    public bool IsPrivate { get; init; }
+
     public (Level Level, string Text) State => this switch
     {
         { Ends: null } => (Level.Alarm, "Incomplete: blobs have expired or were deleted"),

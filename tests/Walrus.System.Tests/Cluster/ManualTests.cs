@@ -40,14 +40,16 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         await shell.RunAsync();
     }
 
-    [Fact]
+    [Theory]
+    [InlineData("use/publishing.md")]
+    [InlineData("use/builds.md")]
     [Suite(Suite.Publishing)]
-    public async Task The_commands_in_the_publishing_page_work()
+    public async Task The_commands_in_the_pages_on_collections_work(string page)
     {
         PageShell shell = await OpenAsync(ServerPorts.Find(), []);
         shell.Paste($"cd {_folder.Path}\nexport XDG_DATA_HOME=$PWD\ndotnet {BesideTests("Walrus.Server.dll")} &\n{Healthy}");
         shell.Paste($"walrus() {{ dotnet {BesideTests("walrus.dll")} \"$@\"; }}\n");
-        foreach (PageSection section in ManualPage.Read("use/publishing.md"))
+        foreach (PageSection section in ManualPage.Read(page))
             shell.Paste(section.Commands);
         shell.Paste("stop\n");
         await shell.RunAsync();

@@ -1,6 +1,6 @@
 import { itemAt, least } from '../arrays.ts';
 import { assuredEnd, findOwnCopy, meetTerm } from '../collections/copies.ts';
-import { getBlobsOf } from '../collections/reader.ts';
+import { getBlobsOf } from '../collections/read-root.ts';
 import { afterPayment, WalrusError } from '../errors.ts';
 import type { Calendar } from '../ledger/calendar.ts';
 import { getHoldings } from '../ledger/queries.ts';

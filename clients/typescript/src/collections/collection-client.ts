@@ -1,15 +1,14 @@
 import { deleteCollection } from '../account/delete.ts';
 import { type Expiry, type ExtendOptions, extendCollection } from '../account/extend.ts';
 import { type Keeping, type KeepOptions, keep, planKeeping } from '../account/keep.ts';
-import { WalrusError } from '../errors.ts';
 import { findLifetime, type Lifetime } from '../lifetime.ts';
 import type { Network } from '../network.ts';
 import type { BlobRef, CallOptions, TrustOptions } from '../options.ts';
-import { WalrusCollection } from './collection.ts';
+import type { WalrusCollection } from './collection.ts';
 import { type CollectionFiles, inputsOf } from './files.ts';
 import type { PublishedCollection } from './publish.ts';
 import type { PublishOptions } from './publish-options.ts';
-import { findBlobsOf, getBlobsOf, ManifestReader, readRoot } from './reader.ts';
+import { findBlobsOf, getBlobsOf, readRoot } from './read-root.ts';
 
 /** Publishes files under one id, and reads, extends, keeps and deletes them. The last three need an account. */
 export class WalrusCollectionClient {
@@ -32,11 +31,9 @@ export class WalrusCollectionClient {
 
   /** Fetches a collection's root, and checks it against the id unless the gateway is trusted. Only this call needs a private one's key. */
   async open(collectionId: string, options: CallOptions & TrustOptions = {}): Promise<WalrusCollection> {
-    const root = await readRoot(this.#network, collectionId, this.#network.trusts(options), options.signal);
-    const manifest = await ManifestReader.unlock(this.#network, collectionId, root);
-    if (manifest) return new WalrusCollection(manifest);
-    const problem = this.#network.options.encryption ? 'was encrypted with another key' : 'is private. Reading it needs its encryption key';
-    throw new WalrusError('DecryptionFailed', `Collection ${collectionId} ${problem}.`);
+    const reading = readRoot(this.#network, collectionId, this.#network.trusts(options), options.signal);
+    const [root, { openCollection }] = await Promise.all([reading, import('./collection.ts')]);
+    return openCollection(this.#network, collectionId, root);
   }
 
   /**

@@ -1,12 +1,14 @@
 import type { Bytes } from '../encoding/bytes.ts';
 import { startSha256 } from '../encoding/hashes.ts';
 import { demand, WalrusError } from '../errors.ts';
+import type { Network } from '../network.ts';
 import type { CallOptions, ReadOptions } from '../options.ts';
 import { collect, openStream, type Range, rangeOf } from '../streams.ts';
 import { contentDigestOf } from './content-digest.ts';
 import { type Chunk, MAX_CHUNK_SIZE, overheadOf } from './manifest.ts';
 import type { CollectionEntry, ManifestFile } from './page.ts';
-import type { ManifestReader } from './reader.ts';
+import { ManifestReader } from './reader.ts';
+import type { Root, SealedRoot } from './root.ts';
 
 export interface ListOptions extends CallOptions {
   /** Lists only the paths that start with this, such as `img/`. */
@@ -74,6 +76,14 @@ export class WalrusCollection {
       yield bytes.subarray(Math.max(start - position, 0), end - position);
     }
   }
+}
+
+/** @internal */
+export async function openCollection(network: Network, collectionId: string, root: Root | SealedRoot): Promise<WalrusCollection> {
+  const manifest = await ManifestReader.unlock(network, collectionId, root);
+  if (manifest) return new WalrusCollection(manifest);
+  const problem = network.options.encryption ? 'was encrypted with another key' : 'is private. Reading it needs its encryption key';
+  throw new WalrusError('DecryptionFailed', `Collection ${collectionId} ${problem}.`);
 }
 
 /** Chunks that follow each other in a blob. */

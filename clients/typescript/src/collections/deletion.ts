@@ -3,7 +3,8 @@ import { hasCode, LaterVersionError, WalrusError } from '../errors.ts';
 import { getHoldings } from '../ledger/queries.ts';
 import type { Network } from '../network.ts';
 import type { ManifestFile } from './page.ts';
-import { BLOCKED, ManifestReader, readRoot } from './reader.ts';
+import { BLOCKED, readRoot } from './read-root.ts';
+import { ManifestReader } from './reader.ts';
 import type { Root, SealedRoot } from './root.ts';
 
 const MAX_NAMED = 10;

@@ -9,7 +9,8 @@ import { type Chunk, type ListedBlob, MAX_CHUNK_SIZE } from './manifest.ts';
 import { type Pack, type Piece, packOf, pieceInMemory, sealPiece, splitIntoPacks } from './packs.ts';
 import { type ManifestFile, writePage } from './page.ts';
 import { type EarlierVersion, findReusable, findReusablePages } from './reuse.ts';
-import { MAX_ROOT_SIZE, type Root, writePrivateRoot, writeRoot } from './root.ts';
+import { MAX_ROOT_SIZE, type Root } from './root.ts';
+import { writePrivateRoot, writeRoot } from './write-root.ts';
 
 export const MAX_PACK_SIZE = 16 << 20;
 const MAX_INLINE_SIZE = 256 << 10;

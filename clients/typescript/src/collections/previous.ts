@@ -13,7 +13,8 @@ import type { Chunk } from './manifest.ts';
 import { LAST_ENCODING, LAST_PUBLISHED } from './pack-store.ts';
 import { forgottenKeyError, requireNothingHidden, requirePublicRecord } from './privacy.ts';
 import type { PublishOptions } from './publish-options.ts';
-import { ManifestReader, readRoot } from './reader.ts';
+import { readRoot } from './read-root.ts';
+import { ManifestReader } from './reader.ts';
 import { type EarlierVersion, findReusable, groupByPack } from './reuse.ts';
 import type { Root, SealedRoot } from './root.ts';
 

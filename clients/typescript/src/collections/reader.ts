@@ -1,10 +1,8 @@
 import { itemAt, sum } from '../arrays.ts';
 import { download } from '../blobs/download.ts';
-import { isFullBlob, mismatchError } from '../blobs/read.ts';
 import { type Bytes, concat } from '../encoding/bytes.ts';
 import { sha256Of } from '../encoding/hashes.ts';
-import { requireBlobId } from '../encoding/ids.ts';
-import { demand, hasCode, parsing, WalrusError } from '../errors.ts';
+import { demand, parsing, WalrusError } from '../errors.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import type { Network } from '../network.ts';
 import { collect } from '../streams.ts';
@@ -12,9 +10,7 @@ import type { CollectionCipher } from './cipher.ts';
 import type { Chunk } from './manifest.ts';
 import { type ManifestFile, parsePage } from './page.ts';
 import { comparePaths } from './paths.ts';
-import { findPage, MAX_ROOT_SIZE, parseBody, parseRoot, type Root, type SealedRoot } from './root.ts';
-
-export const BLOCKED = 451;
+import { findPage, parseBody, type Root, type SealedRoot } from './root.ts';
 
 const CACHED_PAGES = 16;
 
@@ -101,38 +97,5 @@ export class ManifestReader {
     const { content } = itemAt(this.root.pages, index);
     const bytes = content instanceof Uint8Array ? content : await this.readChunks([content], signal);
     return this.check(() => parsePage(bytes, this.root, index));
-  }
-}
-
-/** Fetches a root, and checks it against its id unless the gateway is trusted. It needs no key. */
-export async function readRoot(
-  network: Network,
-  collectionId: string,
-  isTrusted: boolean,
-  signal: AbortSignal | undefined,
-): Promise<Root | SealedRoot> {
-  const bytes = await collect(download(network.gateway, requireBlobId(collectionId), { start: 0, end: MAX_ROOT_SIZE + 1 }, signal));
-  // A longer blob has been cut, and is no root whatever its id.
-  if (!isTrusted && bytes.length <= MAX_ROOT_SIZE && !(await isFullBlob(network, collectionId, bytes, signal))) {
-    if (!(await network.findCompactBlob(collectionId, signal))) throw mismatchError(collectionId);
-    throw new WalrusError('InvalidCollection', `Blob ${collectionId} is compact or balanced, so it is not the root of a collection.`);
-  }
-  return parsing('InvalidCollection', `Collection ${collectionId}`, () => parseRoot(bytes));
-}
-
-/** Every blob that a collection needs, with the root last. */
-export async function getBlobsOf(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<string[]> {
-  const root = await readRoot(network, collectionId, network.trusts({}), signal);
-  return [...root.blobs.keys(), collectionId];
-}
-
-/** The same, or undefined if the root does not exist. */
-export async function findBlobsOf(network: Network, collectionId: string, signal: AbortSignal | undefined): Promise<string[] | undefined> {
-  try {
-    return await getBlobsOf(network, collectionId, signal);
-  } catch (error) {
-    if (!hasCode(error, 'NotFound')) throw error;
-    await network.confirm(collectionId, 'missing', signal, (proven) => proven.status !== 'certified');
-    return undefined;
   }
 }

@@ -1,26 +1,19 @@
 import { ascends } from '../arrays.ts';
 import { BcsReader } from '../encoding/bcs-reader.ts';
-import { BcsWriter } from '../encoding/bcs-writer.ts';
-import { type Bytes, utf8 } from '../encoding/bytes.ts';
+import type { Bytes } from '../encoding/bytes.ts';
 import { compareBlobIds } from '../encoding/ids.ts';
 import { demand, LaterVersionError } from '../errors.ts';
-import {
-  type Chunk,
-  type ListedBlob,
-  MAX_CHUNK_SIZE,
-  MAX_FILES_PER_PAGE,
-  overheadOf,
-  placeWriter,
-  readPath,
-  readPlace,
-} from './manifest.ts';
+import { type Chunk, type ListedBlob, MAX_CHUNK_SIZE, MAX_FILES_PER_PAGE, overheadOf, readPath, readPlace } from './manifest.ts';
 import { comparePaths } from './paths.ts';
 
 export const MAX_ROOT_SIZE = 16 << 20;
 
 export const MAGIC = 'WCOL';
-const PUBLIC = 1;
-const PRIVATE = 2;
+
+/** The versions of the format. */
+export const PUBLIC = 1;
+export const PRIVATE = 2;
+
 const SALT_SIZE = 32;
 // The body of an empty collection, and its tag.
 const MIN_SEALED_SIZE = 33;
@@ -70,17 +63,6 @@ export function parseBody(body: Uint8Array, { blobs }: SealedRoot): Root {
   return BcsReader.whole(body, (reader) => readPages(reader, { isPrivate: true, ...readTotals(reader), blobs }));
 }
 
-export function writeRoot(root: Root): Bytes {
-  const writer = new BcsWriter().fixed(utf8(MAGIC)).u8(PUBLIC).u64(root.fileCount).u64(root.size);
-  return writePages(writeBlobs(writer, root), root).toBytes();
-}
-
-/** Returns the part of a private root that stays plain, and the part to encrypt. */
-export function writePrivateRoot(root: Root): [head: Bytes, body: Bytes] {
-  const head = writeBlobs(new BcsWriter().fixed(utf8(MAGIC)).u8(PRIVATE), root);
-  return [head.toBytes(), writePages(new BcsWriter().u64(root.fileCount).u64(root.size), root).toBytes()];
-}
-
 /** The only page that can have a path, or -1 if the path comes before all. */
 export function findPage({ pages }: Root, path: string): number {
   let [low, high] = [0, pages.length];
@@ -90,19 +72,6 @@ export function findPage({ pages }: Root, path: string): number {
     else high = middle;
   }
   return low - 1;
-}
-
-function writeBlobs(writer: BcsWriter, { blobs }: Root): BcsWriter {
-  return writer.vector([...blobs.values()], (blob) => writer.blobId(blob.blobId).u32(blob.size));
-}
-
-function writePages(writer: BcsWriter, { blobs, pages }: Root): BcsWriter {
-  const writePlace = placeWriter(writer, [...blobs.keys()]);
-  return writer.vector(pages, ({ firstPath, content }) => {
-    const isInline = content instanceof Uint8Array;
-    writer.string(firstPath).bool(!isInline);
-    return isInline ? writer.bytes(content) : writePlace(content).hash(content.sha256);
-  });
 }
 
 function readSealed(reader: BcsReader, bytes: Bytes): SealedRoot {

@@ -1,7 +1,7 @@
 // Funds belong to a collection, not to a site. So a move can shorten a site's life (collections 4).
 
 import { least } from '../arrays.ts';
-import { getBlobsOf } from '../collections/reader.ts';
+import { getBlobsOf } from '../collections/read-root.ts';
 import { WalrusError } from '../errors.ts';
 import { getHoldings, type Holding } from '../ledger/queries.ts';
 import type { Network } from '../network.ts';

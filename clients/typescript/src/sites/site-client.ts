@@ -1,5 +1,5 @@
 import { encodedLength } from '../blobs/geometry.ts';
-import { getBlobsOf } from '../collections/reader.ts';
+import { getBlobsOf } from '../collections/read-root.ts';
 import { randomBytes } from '../encoding/bytes.ts';
 import { requireObjectId } from '../encoding/ids.ts';
 import { afterPayment, WalrusError } from '../errors.ts';

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
-import { ManifestReader } from '../../src/collections/reader.ts';
+import { readRoot } from '../../src/collections/read-root.ts';
 import { Network } from '../../src/network.ts';
 import { readFolder } from '../../src/node.ts';
 import { assertBytes, failure } from '../support/checks.ts';
@@ -135,7 +135,7 @@ async function matchesCommand(server: TestServer, t: TestContext): Promise<void>
 
   const first = await walrus.collections.publish(await readFolder(folder), { encoding: 'compact' });
   assert.equal(await publishWithCommand('--encoding', 'compact'), first.collectionId);
-  const { root } = await ManifestReader.open(new Network(server.url, {}), first.collectionId, true, undefined);
+  const root = await readRoot(new Network(server.url, {}), first.collectionId, true, undefined);
   assert.deepEqual((await encodingsOf(server, [...root.blobs.keys(), first.collectionId])).sort(), ['Compact', 'RS2', 'RS2']);
 
   await writeFile(join(folder, 'new'), 'file');

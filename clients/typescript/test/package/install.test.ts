@@ -31,6 +31,16 @@ const PAGE = `<!doctype html>
 </script>
 <script type="module" src="/sample.js"></script>`;
 
+// Its file has several chunks, so the browser also hashes a whole file.
+const privateSample = (url: string) => `
+import { EncryptionKey, WalrusClient } from '@walrus-cloud/client';
+
+const { collections } = new WalrusClient('${url}', { encryption: new EncryptionKey('${'07'.repeat(32)}') });
+const text = Array.from({ length: 400_000 }, (_, index) => index).join();
+const { collectionId, contentDigest } = await collections.publish({ 'numbers.csv': text });
+console.log(collectionId, contentDigest);
+console.log(new TextDecoder().decode(await (await collections.open(collectionId)).read('numbers.csv')) === text);`;
+
 const server = new TestServer();
 let project = '';
 
@@ -67,6 +77,16 @@ async function runsUnderViteDev(t: TestContext): Promise<void> {
   const vite = await createServer({ root: project, server: { middlewareMode: true, watch: null, hmr } });
   t.after(() => vite.close().finally(() => reloads.close()));
   assert.match(await runInChromium(t, vite.middlewares), SAMPLE_OUTPUT);
+}
+
+async function publishesPrivately(t: TestContext): Promise<void> {
+  await writeFile(join(project, 'private.js'), privateSample(server.url));
+  await writeFile(join(project, 'index.html'), PAGE.replace('/sample.js', '/private.js'));
+  await run('npm', 'install', '--no-audit', '--no-fund', '--save-dev', VITE);
+  await run('node_modules/.bin/vite', 'build', '--outDir', 'private');
+  const output = await runInChromium(t, serveFolder(join(project, 'private')));
+  assert.match(output, /^[\w-]{43} [0-9a-f]{64}\ntrue\n$/);
+  assert.equal(await run(process.execPath, 'private.js'), output);
 }
 
 /** Opens a site in Chromium, and returns what its page reports. */
@@ -130,6 +150,8 @@ describe('the tarball in an empty project', () => {
   });
 
   test('the sample runs under the development server of Vite 7', runsUnderViteDev);
+
+  test('Chromium publishes and reads a private collection, with the same id as Node', publishesPrivately);
 
   test('the examples of the manual compile strictly, and run', async () => {
     const account = WalrusAccount.generate();

@@ -73,6 +73,24 @@ public sealed class CollectionPageTests(LiveNetwork live) : PageContext(live)
     }
 
     [Fact]
+    public async Task A_private_collection_is_shown_as_private_with_its_lifetime_and_without_links_to_the_gateway()
+    {
+        using WalrusClient walrus = Live.Network.CreateClient(new() { Encryption = EncryptionKey.Generate() });
+        BlobId id = (await walrus.Collections.PublishAsync([CollectionFile.FromBytes("patients.csv", [1, 2, 3])])).Id;
+
+        IRenderedComponent<CollectionsPage> list = await ShowAsync<CollectionsPage>();
+        await Until("the root is read", () => RowOf(list, $"{id}").EndsWith("private", StringComparison.Ordinal));
+        Assert.Contains("Not kept: only its owner extends it", RowOf(list, $"{id}"), StringComparison.Ordinal);
+
+        IRenderedComponent<CollectionPage> page =
+            await ShowAsync<CollectionPage>(parameters => parameters.Add(static page => page.Id, $"{id}"), until: ".figures");
+        Assert.Equal(["Keep it", "A private collection"], page.FindAll("h2").Select(static heading => heading.TextContent));
+        Assert.Matches(@"^\s*Encrypted\s*19 \w+ in 2 blobs", page.Find("dd").TextContent);
+        Assert.Equal($"walrus download {id} copy --encryption-key-file KEY_FILE", page.Find("[aria-labelledby=private] pre").TextContent);
+        Assert.Empty(page.FindAll(".card a"));
+    }
+
+    [Fact]
     public async Task An_ordinary_blob_is_not_shown_as_a_collection()
     {
         IRenderedComponent<CollectionPage> page =

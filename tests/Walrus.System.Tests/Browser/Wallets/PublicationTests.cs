@@ -45,4 +45,35 @@ public sealed class PublicationTests(Browser browser) : IClassFixture<Browser>
 
         IEnumerable<BlobObject> Parts() => network.Owned<BlobObject>(holder.Address).Where(static item => item.CertifiedEpoch is not null);
     }
+
+    [Fact]
+    public async Task A_private_collection_appears_as_private_and_is_extended_and_deleted_without_its_key()
+    {
+        await using HolderNetwork network = await HolderNetwork.StartAsync();
+        await using Holder holder = await Holder.ArriveAsync(browser, network);
+        await holder.OpenFundedWalletAsync();
+        using WalrusAccount account = WalrusAccount.FromFile(holder.KeyFile);
+        using WalrusClient walrus = network.Live.CreateClient(new() { Account = account, Encryption = EncryptionKey.Generate() });
+        await walrus.Collections.PublishAsync([CollectionFile.FromBytes("scan.png", [1, 2, 3])], new() { Name = "scans", Epochs = 4 });
+        uint end = Ends().Distinct().Single();
+
+        await Expect(holder.Page.Locator(".own-file")).ToContainTextAsync("It is private.");
+        await holder.TypeAsync(holder.Page.GetByLabel("More epochs"), "3");
+        await holder.PressAsync(holder.Button("Extend the collection scans"));
+        await holder.ConfirmAsync($"until epoch {end + 3} begins.");
+        Assert.Equal([end + 3, end + 3], Ends());
+
+        await holder.Page.Locator(".own-file h3 a").ClickAsync();
+        await Expect(holder.Page.Locator("h2")).ToHaveTextAsync(["Keep it", "A private collection"]);
+        Assert.Empty(await holder.Window.InspectAsync("private-collection"));
+        await holder.Page.GoBackAsync();
+
+        await holder.PressAsync(holder.Button("Delete the collection scans"));
+        await Expect(holder.Dialog).ToContainTextAsync("This destroys your copy of all its files, in 2 blobs");
+        await holder.ConfirmAsync("You have deleted the collection");
+        Assert.Empty(Ends());
+        Assert.Empty(holder.Window.Complaints);
+
+        IEnumerable<uint> Ends() => network.Owned<BlobObject>(holder.Address).Select(static part => part.End.Value);
+    }
 }
