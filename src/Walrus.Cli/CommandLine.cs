@@ -81,7 +81,7 @@ internal static class CommandLine
             S3Command.Create(console)),
         new("Folders and sites",
             new PublishCommand(console).Create(),
-            CollectionCommand.CreateDownload(console),
+            new DownloadCommand(console).Create(),
             KeepCommand.Create(console),
             CollectionCommand.Create(console),
             SiteCommand.Create(console)),

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Walrus.Client.Collections;
 using Walrus.Client.Encryption;
 using Walrus.Core.Encoding;
 using Walrus.Sdk;
@@ -23,6 +24,9 @@ public sealed class EncryptionKey
             ? key.ToArray()
             : EncryptionKeyFile.Parse(key)
                 ?? throw new ArgumentException($"A key has {KeyBytes} bytes, not {key.Length}. They may be in hex or Base64.", nameof(key));
+
+    /// <summary>The keys that are derived from this one for private collections.</summary>
+    internal CollectionKey ForCollections => field ??= new CollectionKey(_key);
 
     /// <summary>Generates a random key. Save its bytes, because the content cannot be decrypted without them.</summary>
     public static EncryptionKey Generate() => new(RandomNumberGenerator.GetBytes(KeyBytes));

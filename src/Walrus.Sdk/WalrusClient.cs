@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Walrus.Client.Collections;
 using Walrus.Client.Files;
 using Walrus.Client.Http;
 using Walrus.Client.Ledger;
@@ -121,4 +122,8 @@ public sealed partial class WalrusClient : IDisposable
 
 /// <summary>The dependencies that the collection and site clients share with their <see cref="WalrusClient"/>.</summary>
 internal sealed record ClientDependencies(
-    WalrusClient Client, GatewayConnection Gateway, VerifiedNetwork? Verified, WalrusAccountClient? Account);
+    WalrusClient Client, GatewayConnection Gateway, VerifiedNetwork? Verified, WalrusAccountClient? Account)
+{
+    /// <summary>The key with which the client publishes and opens private collections.</summary>
+    public CollectionKey? CollectionKey => Gateway.Options.Encryption?.ForCollections;
+}

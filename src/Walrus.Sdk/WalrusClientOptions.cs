@@ -35,7 +35,8 @@ public sealed record WalrusClientOptions
     public HttpMessageHandler? NodeHandler { get; set; }
 
     /// <summary>
-    /// The key that encrypts content before sending and decrypts it after reading. Names and tags in quilts stay readable.
+    /// The key that encrypts content before sending and decrypts it after reading. Names and tags in quilts stay readable. Collections
+    /// that the client publishes are private, and it opens both private and public ones.
     /// </summary>
     public EncryptionKey? Encryption { get; set; }
 

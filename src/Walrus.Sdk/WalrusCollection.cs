@@ -22,8 +22,19 @@ public sealed class WalrusCollection
     /// <summary>The total size of the files, in bytes.</summary>
     public long Size => _manifest.Root.Size;
 
+    /// <summary>Whether the collection is encrypted.</summary>
+    public bool IsPrivate => _manifest.Root.IsPrivate;
+
     /// <summary>The ids of the collection's blobs, with the root last.</summary>
     public IEnumerable<BlobId> Blobs => _manifest.Blobs;
+
+    /// <inheritdoc cref="Manifest.IsLocked"/>
+    internal bool IsLocked => _manifest.IsLocked;
+
+    /// <summary>Computes the digest of the paths and their hashes, in lowercase hex. It is the same wherever the same files are.</summary>
+    /// <inheritdoc cref="ListAsync"/>
+    public async Task<string> GetContentDigestAsync(CancellationToken cancellationToken = default) =>
+        $"{await GatewayConnection.TranslateAsync(ContentDigest.OfAsync(_manifest, cancellationToken)).ConfigureAwait(false)}";
 
     /// <summary>Lists every file, in the order of the paths' UTF-8 bytes.</summary>
     /// <exception cref="WalrusException">The manifest cannot be read, or is invalid.</exception>
@@ -43,7 +54,7 @@ public sealed class WalrusCollection
     /// <exception cref="WalrusException">The file is missing or unreadable. Reads from the stream can throw this too.</exception>
     public async Task<Stream> OpenReadAsync(string path, CancellationToken cancellationToken = default) =>
         await FindFileAsync(path, cancellationToken).ConfigureAwait(false) is { } file
-            ? new ChunkStream(file, _source)
+            ? new ChunkStream(file, _manifest.Root, _source)
             : throw new WalrusException(WalrusError.NotFound, $"Collection {Id} has no file '{path}'.");
 
     /// <summary>Reads a whole file into memory.</summary>
@@ -54,7 +65,7 @@ public sealed class WalrusCollection
         ManifestFile file = (await FindFileAsync(path, cancellationToken).ConfigureAwait(false))!;
         return file.Chunks.Length <= 1 || Chunk.HashOf(bytes) == file.Hash
             ? bytes
-            : throw GatewayConnection.Translate(new InvalidManifestException($"'{path}' does not have its listed SHA-256"))!;
+            : throw GatewayConnection.Translate(file.HasWrongHash())!;
     }
 
     /// <summary>
@@ -63,15 +74,51 @@ public sealed class WalrusCollection
     /// </summary>
     /// <exception cref="WalrusException">A file cannot be read, or fails verification.</exception>
     /// <exception cref="IOException">The disk is too small, or a path is taken by other content or by a link.</exception>
+    [OverloadResolutionPriority(1)]
     public Task DownloadAsync(string folder, IProgress<TransferProgress>? progress = null, CancellationToken cancellationToken = default) =>
-        DownloadAsync(folder, progress, warn: null, cancellationToken);
+        DownloadAsync(folder, new DownloadOptions { Progress = progress }, cancellationToken);
 
-    /// <summary>Downloads the collection and returns the number of bytes fetched.</summary>
-    internal Task<long> DownloadAsync(
-        string folder, IProgress<TransferProgress>? progress, Action<string>? warn, CancellationToken cancellationToken)
+    /// <summary>Downloads some of the files, or brings a folder to this version. A second call resumes an interrupted one.</summary>
+    /// <exception cref="WalrusException">A file cannot be read or fails verification, or no file is included.</exception>
+    /// <exception cref="IOException">The disk is too small, a glob is invalid, or something that stays is in a file's way.</exception>
+    public Task<DownloadedCollection> DownloadAsync(
+        string folder, DownloadOptions options, CancellationToken cancellationToken = default) =>
+        DownloadAsync(folder, options, warn: null, cancellationToken);
+
+    internal Task<DownloadedCollection> DownloadAsync(
+        string folder, DownloadOptions options, Action<string>? warn, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(folder);
-        return GatewayConnection.TranslateAsync(new FolderDownload(_manifest, _source, folder, progress, warn).RunAsync(cancellationToken));
+        ArgumentNullException.ThrowIfNull(options);
+        if (options is { Delete: true, Update: false })
+            throw new ArgumentException("Delete needs Update.", nameof(options));
+        return GatewayConnection.TranslateAsync(SaveAsync(new DownloadFolder(folder, warn), options, cancellationToken));
+    }
+
+    internal CollectionAudit CreateAudit(IProgress<TransferProgress>? progress) => new(_manifest, _source, progress);
+
+    private async Task<DownloadedCollection> SaveAsync(DownloadFolder folder, DownloadOptions options, CancellationToken cancellationToken)
+    {
+        FileSelection selection = new(options.Include, options.Exclude);
+        IAsyncEnumerable<ManifestFile> all = _manifest.ReadAllAsync(cancellationToken);
+        // A plain download of everything streams the list of files, however long it is.
+        ManifestFile[]? chosen = selection.IsEverything && !options.Update
+            ? null
+            : await all.Where(file => selection.Contains(file.Path)).ToArrayAsync(cancellationToken).ConfigureAwait(false);
+        if (chosen is [] && options.Include is not [])
+            throw new WalrusException(WalrusError.NotFound, $"No file of collection {Id} matches the globs. '**/' stands for any folders.");
+
+        Directory.CreateDirectory(folder.Root);
+        DownloadProgress progress = new(chosen?.Sum(static file => file.Size) ?? Size, options.Progress);
+        if (options.Update)
+        {
+            using FolderUpdate update = new(_manifest.Root, _source, folder, progress);
+            return await update.RunAsync(chosen!, selection, options.Delete, cancellationToken).ConfigureAwait(false);
+        }
+
+        using FolderDownload download = new(_manifest.Root, _source, folder, progress);
+        long fetched = await download.RunAsync(chosen?.ToAsyncEnumerable() ?? all, cancellationToken).ConfigureAwait(false);
+        return new DownloadedCollection(chosen?.Length ?? FileCount, progress.Total, fetched, others: [], deleted: []);
     }
 
     private static CollectionEntry ToEntry(ManifestFile file) => new(file.Path, file.Size, file.ContentType, file.Hash.ToString());
@@ -81,34 +128,6 @@ public sealed class WalrusCollection
         ArgumentNullException.ThrowIfNull(path);
         return GatewayConnection.TranslateAsync(_manifest.FindAsync(path, cancellationToken).AsTask());
     }
-
-    private sealed class ChunkStream(ManifestFile file, ChunkSource source) : SeekableReadStream(file.Size)
-    {
-        private ReadOnlyMemory<byte> _bytes;
-        private long _start;
-
-        protected override async ValueTask<int> ReadAtPositionAsync(Memory<byte> buffer, CancellationToken cancellationToken)
-        {
-            if (Position < _start || Position >= _start + _bytes.Length)
-                (_start, _bytes) = await GatewayConnection.TranslateAsync(FetchAsync(cancellationToken)).ConfigureAwait(false);
-            ReadOnlyMemory<byte> rest = _bytes[(int)(Position - _start)..];
-            int count = Math.Min(rest.Length, buffer.Length);
-            rest[..count].CopyTo(buffer);
-            return count;
-        }
-
-        private async Task<(long Start, ReadOnlyMemory<byte> Bytes)> FetchAsync(CancellationToken cancellationToken)
-        {
-            long start = 0;
-            int index = 0;
-            while (start + file.Chunks[index].Length <= Position)
-                start += file.Chunks[index++].Length;
-
-            ReadOnlyMemory<byte> bytes = (await source.FetchAsync([file.Chunks[index]], cancellationToken).ConfigureAwait(false))[0];
-            file.Chunks[index].Verify(bytes.Span);
-            return (start, bytes);
-        }
-    }
 }
 
 /// <summary>A file of a collection.</summary>
@@ -117,3 +136,50 @@ public sealed class WalrusCollection
 /// <param name="ContentType">The media type.</param>
 /// <param name="Sha256">The SHA-256 hash of the content, in lowercase hex.</param>
 public sealed record CollectionEntry(string Path, long Size, string ContentType, string Sha256);
+
+/// <summary>Options for downloading a collection.</summary>
+public sealed class DownloadOptions
+{
+    /// <summary>
+    /// Replaces the files that differ, each atomically, and fetches only the chunks that the folder lacks. The disk needs room for the new
+    /// files beside the old ones.
+    /// </summary>
+    public bool Update { get; init; }
+
+    /// <summary>
+    /// With <see cref="Update"/>, deletes the selected files that the collection does not have. It spares secret keys, and what publishing
+    /// always leaves out, such as <c>.git</c>.
+    /// </summary>
+    public bool Delete { get; init; }
+
+    /// <summary>Globs that select paths, such as <c>train/**</c> or <c>**/*.png</c>. Without any, every path is selected.</summary>
+    public IReadOnlyList<string> Include { get; init; } = [];
+
+    /// <summary>Globs of paths that are neither written nor deleted, even if they are included.</summary>
+    public IReadOnlyList<string> Exclude { get; init; } = [];
+
+    /// <summary>Receives the number of bytes that are in place, and the size of the selected files.</summary>
+    public IProgress<TransferProgress>? Progress { get; init; }
+}
+
+/// <summary>The result of a download.</summary>
+public sealed class DownloadedCollection
+{
+    internal DownloadedCollection(long files, long size, long downloaded, string[] others, string[] deleted) =>
+        (FileCount, Size, DownloadedBytes, OtherFiles, DeletedFiles) = (files, size, downloaded, others, deleted);
+
+    /// <summary>The number of selected files, all of which are now in the folder and verified.</summary>
+    public long FileCount { get; }
+
+    /// <summary>Their total size, in bytes.</summary>
+    public long Size { get; }
+
+    /// <summary>How many of those bytes came from the network.</summary>
+    public long DownloadedBytes { get; }
+
+    /// <summary>After an update, the selected paths that are still in the folder although the collection does not have them.</summary>
+    public IReadOnlyList<string> OtherFiles { get; }
+
+    /// <summary>The paths that <see cref="DownloadOptions.Delete"/> has deleted.</summary>
+    public IReadOnlyList<string> DeletedFiles { get; }
+}

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Walrus.Client.Collections;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
@@ -7,8 +8,8 @@ using Walrus.Sdk;
 namespace Walrus;
 
 /// <summary>
-/// Publishes, reads, extends, funds and deletes collections, which are folders published under one id. Collections are public and not
-/// encrypted.
+/// Publishes, reads, extends, funds and deletes collections, which are folders published under one id. They are public, unless the client
+/// has an <see cref="WalrusClientOptions.Encryption"/> key.
 /// </summary>
 /// <example><code>
 /// PublishedCollection published = await walrus.Collections.PublishAsync("dist");
@@ -39,7 +40,8 @@ public sealed class WalrusCollectionClient
         options ??= new();
         if (!options.AllowSecrets && scan.Files.Find(SecretContent.IsSecret) is { } secret)
             throw new FolderException($"'{secret.Path}' holds a secret key. Leave it out, or set AllowSecrets.", "Nothing was stored.");
-        return PublishAsync(scan.Files, options with { Name = options.Name ?? scan.Name }, cancellationToken);
+        string? name = options.Name ?? (_parts.CollectionKey is null ? scan.Name : null);
+        return PublishAsync(scan.Files, options with { Name = name }, cancellationToken);
     }
 
     /// <summary>Publishes files, given in any order.</summary>
@@ -55,11 +57,11 @@ public sealed class WalrusCollectionClient
     }
 
     /// <summary>Opens a collection. Every byte that it returns is verified against the id, whatever the gateway does.</summary>
-    /// <exception cref="WalrusException">There is no such collection, or it is invalid.</exception>
+    /// <exception cref="WalrusException">There is no such collection, it is invalid, or the client lacks its key.</exception>
     public async Task<WalrusCollection> OpenAsync(BlobId id, CancellationToken cancellationToken = default)
     {
         ChunkSource source = new(_parts);
-        return new WalrusCollection(await source.OpenAsync(id, cancellationToken).ConfigureAwait(false), source);
+        return RequireKey(new WalrusCollection(await source.OpenAsync(id, cancellationToken).ConfigureAwait(false), source));
     }
 
     /// <summary>Gets the preferred URL of a collection at the gateway. It ends in a slash.</summary>
@@ -74,8 +76,7 @@ public sealed class WalrusCollectionClient
     public async Task<CollectionStatus> GetStatusAsync(BlobId id, CancellationToken cancellationToken = default)
     {
         SizedBlob[] blobs = await new ChunkSource(_parts).ListBlobsAsync(id, cancellationToken).ConfigureAwait(false);
-        Holdings probed = new(_parts) { Probes = true, RequiresProbes = true };
-        return await probed.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
+        return await ProbeAsync(blobs, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -137,6 +138,35 @@ public sealed class WalrusCollectionClient
         return deleted.Copies;
     }
 
+    /// <summary>
+    /// Gets the status, and opens the collection unless the id is that of a single blob. It needs no key, but rejects a wrong one.
+    /// </summary>
+    internal async Task<(CollectionStatus Status, WalrusCollection? Collection)> InspectAsync(
+        BlobId id, CancellationToken cancellationToken)
+    {
+        ChunkSource source = new(_parts);
+        (SizedBlob[] blobs, Manifest? manifest) = await source.InspectAsync(id, cancellationToken).ConfigureAwait(false);
+        WalrusCollection? collection = manifest is null ? null : new(manifest, source);
+        if (collection is not null && _parts.CollectionKey is not null)
+            RequireKey(collection);
+        return (await ProbeAsync(blobs, cancellationToken).ConfigureAwait(false), collection);
+    }
+
+    /// <summary>Lists the blobs of a collection, with the root last. It needs no key.</summary>
+    internal async Task<IEnumerable<BlobId>> ListBlobsAsync(BlobId id, CancellationToken cancellationToken) =>
+        (await new ChunkSource(_parts).OpenAsync(id, cancellationToken).ConfigureAwait(false)).Blobs;
+
+    /// <exception cref="WalrusException">The collection is private, and the client has no key or another one.</exception>
+    internal WalrusCollection RequireKey(WalrusCollection collection)
+    {
+        if (!collection.IsLocked)
+            return collection;
+        bool hasKey = _parts.CollectionKey is not null;
+        string problem = hasKey ? "was encrypted with another key" : "is private. Reading it needs its encryption key";
+        PrivateCollectionException cause = new($"Collection {collection.Id} {problem}.");
+        throw new WalrusException(WalrusError.DecryptionFailed, cause.Message, cause);
+    }
+
     internal Task<DeletedCollection> DeleteAndReportAsync(BlobId id, Action<string> warn, CancellationToken cancellationToken) =>
         new CollectionDeletion(_parts, id, warn).RunAsync(cancellationToken);
 
@@ -146,8 +176,8 @@ public sealed class WalrusCollectionClient
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(files);
-        if (_parts.Gateway.Options.Encryption is not null)
-            throw new InvalidOperationException("Collections are not encrypted. Publish with a client that has no Encryption.");
+        if (options.Public && _parts.CollectionKey is not null)
+            throw new ArgumentException("A public collection needs a client that has no Encryption.", nameof(options));
         if (options is { KeepFor: not null, KeepUntil: not null })
             throw new ArgumentException("Set only one of KeepFor and KeepUntil.", nameof(options));
         if (options.KeepFor is not null || options.KeepUntil is not null)
@@ -179,6 +209,9 @@ public sealed class WalrusCollectionClient
         await _holdings.ExtendAsync(blobs, new Need(end, IsPermanent: false, HasAccount: true), cancellationToken).ConfigureAwait(false);
         return await _holdings.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
     }
+
+    private Task<CollectionStatus> ProbeAsync(SizedBlob[] blobs, CancellationToken cancellationToken) =>
+        new Holdings(_parts) { Probes = true, RequiresProbes = true }.GetStatusAsync(blobs, cancellationToken);
 }
 
 /// <summary>A file to publish.</summary>
@@ -194,8 +227,13 @@ public sealed record CollectionFile(string Path, Func<Stream> Open, string? Cont
 /// <summary>Options for publishing a collection.</summary>
 public sealed record PublishOptions
 {
-    /// <summary>A public name for lists and the dashboard. The default is the folder's name.</summary>
+    /// <summary>A public name for lists and the dashboard. The default is the folder's name, or none if it is private.</summary>
     public string? Name { get; init; }
+
+    /// <summary>
+    /// Publishes in the clear although an earlier version is private, or may be. Without this, a client that has no key refuses to.
+    /// </summary>
+    public bool Public { get; init; }
 
     /// <inheritdoc cref="StoreOptions.ExpiresOn"/>
     public DateTimeOffset? ExpiresOn { get; init; }
@@ -239,11 +277,14 @@ public sealed record PublishOptions
 
     /// <summary>Receives the number of bytes stored so far, and the total to store.</summary>
     public IProgress<TransferProgress>? Progress { get; init; }
+
+    /// <summary>The collection that a site shows now, if the new version is to replace it.</summary>
+    internal BlobId? Replaces { get; init; }
 }
 
 /// <summary>The result of publishing.</summary>
 /// <param name="Id">The collection's id, which commits to every path and byte.</param>
-/// <param name="Url">The preferred URL at the gateway. It ends in a slash.</param>
+/// <param name="Url">The preferred URL at the gateway. It ends in a slash. A private collection is not served there.</param>
 /// <param name="FileCount">The number of files.</param>
 /// <param name="Size">The total size of the files, in bytes.</param>
 /// <param name="UploadedBytes">The number of bytes that were uploaded.</param>
@@ -254,6 +295,9 @@ public sealed record PublishedCollection(
 {
     /// <summary>The encoding of the blobs that hold the files.</summary>
     public EncodingType Encoding { get; init; } = EncodingType.RS2;
+
+    /// <summary>The digest of the paths and their hashes, in lowercase hex. Unlike the id, it depends on nothing but the files.</summary>
+    public string ContentDigest { get; init; } = "";
 }
 
 /// <summary>The lifetime of a collection, which ends when its first blob expires.</summary>

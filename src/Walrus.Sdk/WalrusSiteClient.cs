@@ -158,8 +158,8 @@ public sealed class WalrusSiteClient
     /// <summary>Gets the lifespan of a collection that a site is about to show.</summary>
     internal async Task<Lifespan> RequireWholeAsync(BlobId collection, CancellationToken cancellationToken)
     {
-        WalrusCollection open = await _parts.Client.Collections.OpenAsync(collection, cancellationToken).ConfigureAwait(false);
-        HoldingsBody holdings = await new Holdings(_parts).GetAsync(open.Blobs, cancellationToken).ConfigureAwait(false);
+        IEnumerable<BlobId> blobs = await _parts.Client.Collections.ListBlobsAsync(collection, cancellationToken).ConfigureAwait(false);
+        HoldingsBody holdings = await new Holdings(_parts).GetAsync(blobs, cancellationToken).ConfigureAwait(false);
         int missing = holdings.Blobs.Count(static blob => blob.EndEpoch is null);
         return Lifespan.Of(holdings.Blobs) ?? throw new WalrusException(
             WalrusError.Refused, $"Collection {collection} has lost {missing} of its blobs. Publish it again.");

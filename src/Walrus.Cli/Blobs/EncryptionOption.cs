@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Walrus.Client.Encryption;
 
 namespace Walrus.Cli.Blobs;
@@ -14,6 +15,8 @@ internal sealed class EncryptionOption(string description)
     private readonly Option<string> _file = new(Name) { Description = description, HelpName = "FILE" };
 
     public void AddTo(Command command) => command.Options.Add(_file);
+
+    public bool IsGiven(SymbolResult result) => result.GetResult(_file) is not null;
 
     /// <summary>Returns the key, or null without the option. Errors omit the path, in case the user passed the key itself.</summary>
     /// <exception cref="CommandFailedException">The file is missing or does not contain a key.</exception>

@@ -54,6 +54,10 @@ internal static class NetworkFailure
     {
         WalrusException { InnerException: InvalidManifestException } invalid =>
             new(invalid.Message, "Check the id, or choose another gateway with --url."),
+        WalrusException { InnerException: PrivateCollectionException, Error: WalrusError.DecryptionFailed } locked =>
+            new(locked.Message, "Name the key that it was published with in --encryption-key-file."),
+        WalrusException { InnerException: PrivateCollectionException } forgotten =>
+            new(forgotten.Message, "Pass --encryption-key-file to keep it private, or --public to let anyone read this version."),
         WalrusException { InnerException: InsufficientFundsException } poor =>
             new(poor.Message, "Nothing was spent. Add WAL to the account; on a development network, `walrus get-wal` does that."),
         WalrusException { Error: WalrusError.VerificationFailed or WalrusError.StaleState } untrusted =>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Walrus.Cli.Blobs;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
@@ -54,6 +55,9 @@ internal sealed class ClientOptions(AccountUse use)
     /// <summary>The options that require an account.</summary>
     public Option[] NeedAccount { get; init; } = [];
 
+    /// <summary>The option for the key of a private collection, if the command takes one.</summary>
+    public EncryptionOption? Encryption { get; init; }
+
     public bool HasGenesis(ParseResult parsed) => parsed.GetValue(_genesis) is not null;
 
     public Command Runs(Command command, CommandConsole console, Func<ClientSession, ParseResult, CancellationToken, Task<IReport>> work)
@@ -62,6 +66,7 @@ internal sealed class ClientOptions(AccountUse use)
             command.Options.Add(option);
         if (Stores)
             command.Options.Add(_token);
+        Encryption?.AddTo(command);
         return command.Asks(console, async (gateway, parsed, cancellationToken) =>
         {
             using WalrusAccount? account = LoadAccount(parsed);
@@ -81,6 +86,7 @@ internal sealed class ClientOptions(AccountUse use)
     {
         ulong readLimit = parsed.Frost(_payUpTo) ?? 0;
         WalrusClientOptions options = new() { Account = account, MaxFee = parsed.Frost(_maxFee), MaxReadCost = readLimit };
+        options.Encryption = Encryption?.Load(parsed);
         // The commands pass a receiver of their own to each call that has warnings.
         options.OnWarning = static _ => { };
         if (Stores)

@@ -1,8 +1,11 @@
 using System.CommandLine;
 using System.Text.Json;
+using Walrus.Cli.Blobs;
+using Walrus.Cli.Network;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Storing;
+using Walrus.Client.Collections;
 using Walrus.Client.Ledger;
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
@@ -10,34 +13,20 @@ using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
 
-/// <summary><c>walrus download</c> and <c>walrus collection</c>: operate on a whole published folder.</summary>
+/// <summary><c>walrus collection</c>: operates on a whole published folder.</summary>
 internal static class CollectionCommand
 {
     public static Command Create(CommandConsole console) => new("collection", "Lists, checks, extends and deletes published folders.")
     {
-        CreateList(console), CreateStatus(console), CreateFiles(console), CreateBlobs(console),
-        CreateExtend(console), CreateDelete(console),
+        CreateList(console), CreateStatus(console), new CollectionVerifyCommand(console).Create(), CreateDigest(console),
+        CreateFiles(console), CreateBlobs(console), CreateExtend(console), CreateDelete(console),
     };
 
-    public static Command CreateDownload(CommandConsole console)
-    {
-        Argument<string> id = Id();
-        Argument<string> folder = new("DIR") { Description = "The folder to save it in. Run again to resume." };
-        Command command = new("download", "Saves a collection in a folder, and verifies every byte.") { id, folder };
-        return new ClientOptions(AccountUse.Reads).Runs(command, console, async (session, parsed, cancellationToken) =>
-        {
-            WalrusCollection collection = await session.Walrus.Collections.OpenAsync(IdOf(parsed, id), cancellationToken);
-            using TransferLine line = new(console, "Downloading");
-            LimitedWarnings warnings = new(console);
-            long fetched = await collection.DownloadAsync(parsed.GetValue(folder)!, line, warnings.Add, cancellationToken);
-            return new Report(
-                new FieldReport().Add("folder", parsed.GetValue(folder))
-                    .Add("verified", $"{HumanText.Count(collection.FileCount, "file")} ({HumanText.Size(collection.Size)})")
-                    .Add("downloaded", HumanText.Size(fetched)).WriteText,
-                new FieldReport().Add("collectionId", collection.Id.ToString()).Add("out", parsed.GetValue(folder))
-                    .Add("files", collection.FileCount).Add("size", collection.Size).Add("downloadedBytes", fetched).WriteJson);
-        });
-    }
+    public static Argument<string> Id() => new Argument<string>("ID") { Description = "The collection's id." }.AcceptBlobId();
+
+    public static BlobId IdOf(ParseResult parsed, Argument<string> id) => BlobId.Parse(parsed.GetValue(id)!);
+
+    public static EncryptionOption Key() => new("The file with the key of a private collection.");
 
     /// <summary>Creates a report that writes the rows as a table or as a JSON array.</summary>
     public static Report Rows<T>(IReadOnlyList<T> rows, string[] header, Func<T, string[]> cells, Func<T, FieldReport> fields) => new(
@@ -58,10 +47,6 @@ internal static class CollectionCommand
         json.WriteEndArray();
     }
 
-    private static Argument<string> Id() => new Argument<string>("ID") { Description = "The collection's id." }.AcceptBlobId();
-
-    private static BlobId IdOf(ParseResult parsed, Argument<string> id) => BlobId.Parse(parsed.GetValue(id)!);
-
     private static Command CreateList(CommandConsole console) => new ClientOptions(AccountUse.Signs).Runs(
         new Command("list", "Lists the collections that the account owns or has kept, and when they end."), console,
         async (session, _, cancellationToken) =>
@@ -73,14 +58,19 @@ internal static class CollectionCommand
                 LifetimeFields.WarnIfUnchecked(console, entry.Id, entry.Lifespan);
             return Rows<InventoryEntry>(
                 [.. entries.OrderBy(static entry => entry.Lifespan?.End)],
-                ["COLLECTION ID", "STORED UNTIL", "NAME"],
-                entry => [entry.Id.ToString(), LifetimeFields.Describe(entry.Lifespan, calendar), LabelOf(entry)],
+                ["COLLECTION ID", "PUBLISHED", "STORED UNTIL", "NAME"],
+                entry => [$"{entry.Id}", PublishedOf(entry, calendar), LifetimeFields.Describe(entry.Lifespan, calendar), LabelOf(entry)],
                 entry => new FieldReport()
                     .Add("collectionId", entry.Id.ToString())
+                    .Add("publishedEpoch", entry.Published?.Value)
+                    .Add("published", entry.Published is { } epoch ? LifetimeFields.Iso(calendar.StartOf(epoch)) : null)
                     .AddLifespanJson(entry.Lifespan, calendar)
                     .Add("name", entry.Name)
                     .Add("ownership", entry.IsUnverified ? "unverified" : null));
         });
+
+    private static string PublishedOf(InventoryEntry entry, EpochCalendar calendar) =>
+        entry.Published is { } epoch ? $"{HumanText.Time(calendar.StartOf(epoch))}, epoch {epoch}" : "unknown";
 
     private static string LabelOf(InventoryEntry entry) => entry.IsUnverified ? $"(unverified) {entry.Name}" : entry.Name ?? "";
 
@@ -88,11 +78,19 @@ internal static class CollectionCommand
     {
         Argument<string> id = Id();
         Command command = new("status", "Shows a collection's lifetime. Checks that enough nodes list its blobs, not their disks.") { id };
-        ClientOptions client = new(AccountUse.Reads);
+        ClientOptions client = new(AccountUse.Reads) { Encryption = Key() };
         return client.Runs(command, console, async (session, parsed, cancellationToken) =>
         {
-            CollectionStatus status = await session.Walrus.Collections.GetStatusAsync(IdOf(parsed, id), cancellationToken);
-            Report report = ReportStatus(console, IdOf(parsed, id), status);
+            (CollectionStatus status, WalrusCollection? collection) =
+                await session.Walrus.Collections.InspectAsync(IdOf(parsed, id), cancellationToken);
+            (FieldReport text, FieldReport json) = DescribeStatus(console, IdOf(parsed, id), status);
+            if (collection is not null)
+            {
+                string? digest = collection.IsLocked ? null : await collection.GetContentDigestAsync(cancellationToken);
+                text.Add("access", collection.IsPrivate ? "private" : null).Add("content digest", digest ?? "unknown without the key");
+                json.Add("private", collection.IsPrivate).Add("contentDigest", digest);
+            }
+
             if (client.HasGenesis(parsed))
             {
                 console.Error.WriteLine(
@@ -100,11 +98,11 @@ internal static class CollectionCommand
                     + "That, and any funds, are the gateway's word. `walrus download --genesis` verifies every byte.");
             }
 
-            return report;
+            return new Report(text.WriteText, json.WriteJson);
         });
     }
 
-    private static Report ReportStatus(CommandConsole console, BlobId id, CollectionStatus status)
+    private static (FieldReport Text, FieldReport Json) DescribeStatus(CommandConsole console, BlobId id, CollectionStatus status)
     {
         if (status.MissingBlobs > 0)
         {
@@ -123,16 +121,36 @@ internal static class CollectionCommand
         if (status.Kept is { IsRunningLow: true } kept)
             console.Error.WriteLine($"Warning: the funds run out on {HumanText.Time(kept.Until)}. To add more: walrus keep {id} --for 1y");
         string kind = status.IsPermanent ? "permanent" : "deletable";
-        return new Report(
-            new FieldReport().Add("id", id.ToString()).Add("blobs", status.Blobs).Add("kind", kind).AddLifetime(status).WriteText,
-            new FieldReport().Add("id", id.ToString()).Add("kind", kind).AddLifetimeJson(status).WriteJson);
+        return (
+            new FieldReport().Add("id", id.ToString()).Add("blobs", status.Blobs).Add("kind", kind).AddLifetime(status),
+            new FieldReport().Add("id", id.ToString()).Add("kind", kind).AddLifetimeJson(status));
+    }
+
+    private static Command CreateDigest(CommandConsole console)
+    {
+        Argument<string> folder = new("DIR") { Description = "The folder." };
+        FolderOptions files = new();
+        Command command = new("digest", "Prints the content digest that a folder would have if it were published. It works offline.")
+        {
+            folder, files.Ignore, files.FollowLinks,
+        };
+        command.SetAction(parsed => Gateway.Run(async cancellationToken =>
+        {
+            FolderScan scan = files.Scan(parsed.GetValue(folder)!, parsed);
+            FolderChecks.ReportLeftOut(scan.LeftOut, console);
+            string digest = ContentDigest.Of(await FileHashing.HashWholeAsync(FileHashing.Sort(scan.Files), cancellationToken)).ToString();
+            FieldReport json = new FieldReport().Add("contentDigest", digest).Add("files", scan.Files.Count).Add("size", scan.Size);
+            console.Write(new Report(output => output.WriteLine(digest), json.WriteJson), parsed.WantsJson());
+        }));
+        return command;
     }
 
     private static Command CreateFiles(CommandConsole console)
     {
         Argument<string> id = Id();
         Command command = new("files", "Lists the files of a collection.") { id };
-        return new ClientOptions(AccountUse.Reads).Runs(command, console, async (session, parsed, cancellationToken) =>
+        ClientOptions client = new(AccountUse.Reads) { Encryption = Key() };
+        return client.Runs(command, console, async (session, parsed, cancellationToken) =>
         {
             WalrusCollection collection = await session.Walrus.Collections.OpenAsync(IdOf(parsed, id), cancellationToken);
             return Rows(
@@ -150,8 +168,8 @@ internal static class CollectionCommand
         Command command = new("blobs", "Lists the ids of a collection's blobs, its root last.") { id };
         return new ClientOptions(AccountUse.Reads).Runs(command, console, async (session, parsed, cancellationToken) =>
         {
-            WalrusCollection collection = await session.Walrus.Collections.OpenAsync(IdOf(parsed, id), cancellationToken);
-            string[] blobs = [.. collection.Blobs.Select(static blob => blob.ToString())];
+            IEnumerable<BlobId> ids = await session.Walrus.Collections.ListBlobsAsync(IdOf(parsed, id), cancellationToken);
+            string[] blobs = [.. ids.Select(static blob => blob.ToString())];
             return new Report(output => Array.ForEach(blobs, output.WriteLine), json => WriteArray(json, blobs, json.WriteStringValue));
         });
     }
@@ -167,7 +185,8 @@ internal static class CollectionCommand
             NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
             Epoch end = network.Info.Epoch.Plus(lifetime.EpochsFrom(parsed, network));
             CollectionStatus status = await session.Walrus.Collections.ExtendAsync(IdOf(parsed, id), end, cancellationToken);
-            return ReportStatus(console, IdOf(parsed, id), status);
+            (FieldReport text, FieldReport json) = DescribeStatus(console, IdOf(parsed, id), status);
+            return new Report(text.WriteText, json.WriteJson);
         });
     }
 
@@ -176,7 +195,8 @@ internal static class CollectionCommand
         Argument<string> id = Id();
         Option<string> yes = SharedOptions.Yes();
         Command command = new("delete", "Deletes a collection, but not what the account's other collections share.") { id, yes };
-        return new ClientOptions(AccountUse.Signs).Runs(command, console, async (session, parsed, cancellationToken) =>
+        ClientOptions client = new(AccountUse.Signs) { Encryption = Key() };
+        return client.Runs(command, console, async (session, parsed, cancellationToken) =>
         {
             if (!parsed.Has(yes) && !console.Ask($"Delete collection {IdOf(parsed, id)}?"))
                 throw new CommandFailedException("Cancelled.", "Nothing was deleted.");

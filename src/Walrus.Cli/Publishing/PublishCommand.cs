@@ -33,15 +33,13 @@ internal sealed class PublishCommand(CommandConsole console)
 
     private readonly Option<string> _name = new Option<string>("--name")
     {
-        Description = "A public name for lists and the dashboard; by default that of the site or the folder.",
+        Description = "A public name for lists and the dashboard; by default that of the site or the folder, or none if it is private.",
         HelpName = "NAME",
     }.Accept(static text => text.Length <= FileHeaders.MaxLength, $"at most {FileHeaders.MaxLength} characters");
 
-    private readonly Option<string[]> _ignore = new("--ignore")
-    {
-        Description = $"Leave out what this .gitignore pattern matches, as a line of {IgnoreFile.Name} does. May be repeated.",
-        HelpName = "PATTERN",
-    };
+    private readonly FolderOptions _files = new();
+    private readonly EncryptionOption _key = new("Make it private: encrypt its files and their names with the key in this file.");
+    private readonly Option<string> _public = Flag.Create("--public", "Publish in the clear although an earlier version is private.");
 
     private readonly Option<string> _state = new("--state")
     {
@@ -54,7 +52,6 @@ internal sealed class PublishCommand(CommandConsole console)
         + "Balanced takes half of the space, and compact a third. They need more nodes.");
 
     private readonly Option<string> _permanent = Flag.Create("--permanent", "Not even its owner can delete it before it expires.");
-    private readonly Option<string> _followLinks = Flag.Create("--follow-links", "Also publish what links point to outside the folder.");
     private readonly Option<string> _allowSecrets =
         Flag.Create(SecretFiles.Override, "Publish files that hold secret keys, although anyone can read them.");
     private readonly Option<string> _allowLeftovers =
@@ -67,29 +64,38 @@ internal sealed class PublishCommand(CommandConsole console)
         Command command = new("publish", "Publishes a folder under one id, and prints its URL.")
         {
             _folder, _site, _keep.Option, _keep.MaxCost, _keep.AllowShorter, _permanent, _encoding, _previous, _name,
-            _ignore, _followLinks, _allowSecrets, _allowLeftovers, _state, _dryRun, _yes,
+            _public, _files.Ignore, _files.FollowLinks, _allowSecrets, _allowLeftovers, _state, _dryRun, _yes,
         };
         _lifetime.AddTo(command);
-        ClientOptions client = new(AccountUse.MayOwn) { Stores = true, NeedAccount = [_site, _keep.Option] };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(_public) is not null && _key.IsGiven(result))
+                result.AddError($"Use either {_public.Name} or {EncryptionOption.Name}.");
+        });
+        ClientOptions client = new(AccountUse.MayOwn) { Stores = true, NeedAccount = [_site, _keep.Option], Encryption = _key };
         return client.Runs(command, console, PublishAsync);
     }
 
-    private static FieldReport Describe(PublishedCollection published, Uri url, WalrusSite? site, Uri gatewayUrl) => new FieldReport()
-        .Add("url", url.AbsoluteUri)
-        .Add("gateway url", gatewayUrl.AbsoluteUri)
+    private static FieldReport Describe(PublishedCollection published, Uri? url, WalrusSite? site, Uri? gatewayUrl) => new FieldReport()
+        .Add("url", url?.AbsoluteUri)
+        .Add("gateway url", gatewayUrl?.AbsoluteUri)
         .Add("site id", site?.Id.ToString())
         .Add("collection id", published.Id.ToString())
+        .Add("access", url is null ? "private; nobody can read it without the key" : null)
+        .Add("content digest", published.ContentDigest)
         .Add("files", $"{published.FileCount} ({HumanText.Size(published.Size)})")
         .Add("encoding", published.Encoding.ToName())
         .Add("sent", HumanText.Size(published.UploadedBytes))
         .AddLifetime(published.Status)
         .Add("cost", HumanText.Wal(published.Cost));
 
-    private static FieldReport ToJson(PublishedCollection published, Uri url, WalrusSite? site, Uri gatewayUrl) => new FieldReport()
+    private static FieldReport ToJson(PublishedCollection published, Uri? url, WalrusSite? site, Uri? gatewayUrl) => new FieldReport()
         .Add("collectionId", published.Id.ToString())
-        .Add("url", url.AbsoluteUri)
-        .Add("gatewayUrl", gatewayUrl.AbsoluteUri)
+        .Add("url", url?.AbsoluteUri)
+        .Add("gatewayUrl", gatewayUrl?.AbsoluteUri)
         .Add("siteId", site?.Id.ToString())
+        .Add("private", url is null)
+        .Add("contentDigest", published.ContentDigest)
         .Add("files", published.FileCount)
         .Add("size", published.Size)
         .Add("encoding", published.Encoding.ToName())
@@ -103,17 +109,23 @@ internal sealed class PublishCommand(CommandConsole console)
     {
         string own = plan.AccountCost > 0 ? $", and the account about {HumanText.Wal(plan.AccountCost)}" : "";
         string packs = plan.Encoding == EncodingType.RS2 ? "" : $" in {plan.Encoding.ToName()} packs";
+        string saving = plan.LeftoversWouldSave > 0
+            ? $" --allow-leftovers would send {HumanText.Size(plan.LeftoversWouldSave)} less, but keep removed bytes in the packs."
+            : "";
         return $"{HumanText.Size(plan.NewBytes)} to send for {HumanText.Count(plan.FileCount, "file")}{packs}. "
-            + $"The gateway pays about {HumanText.Wal(plan.StoreCost)}{own}, to last until {HumanText.Time(plan.LastsUntil)}.";
+            + $"The gateway pays about {HumanText.Wal(plan.StoreCost)}{own}, to last until {HumanText.Time(plan.LastsUntil)}.{saving}";
     }
 
     private static Report ReportPlan(Publication plan, ShorteningNotice? shortening) => new(
         output => output.WriteLine(PriceOf(plan)),
         new FieldReport()
+            .Add("private", plan.IsPrivate)
+            .Add("contentDigest", plan.Digest.ToString())
             .Add("files", plan.FileCount)
             .Add("size", plan.Size)
             .Add("encoding", plan.Encoding.ToName())
             .Add("uploadedBytes", plan.NewBytes)
+            .Add("leftoversWouldSave", plan.LeftoversWouldSave)
             .Add("cost", long.CreateSaturating((UInt128)plan.StoreCost + plan.AccountCost))
             .AddObject("shortened", shortening?.ToJson())
             .WriteJson);
@@ -146,23 +158,26 @@ internal sealed class PublishCommand(CommandConsole console)
 
     private async Task<IReport> PublishAsync(ClientSession session, ParseResult parsed, CancellationToken cancellationToken)
     {
-        var scan = FolderScan.Of(parsed.GetValue(_folder)!, parsed.GetValue(_ignore) ?? [], parsed.Has(_followLinks));
+        FolderScan scan = _files.Scan(parsed.GetValue(_folder)!, parsed);
         FolderChecks.Run(scan, parsed.Has(_allowSecrets), console);
         NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
         string? siteName = parsed.GetValue(_site);
         WalrusSite? site = siteName is null ? null : await SiteCommand.FindAsync(session.Walrus, siteName, cancellationToken);
         Lifespan? life = site is null ? null : await session.Walrus.Collections.Lifespans.FindAsync(site.CollectionId, cancellationToken);
 
+        string? usualName = _key.IsGiven(parsed.CommandResult) ? null : (site is null ? siteName : site.Name) ?? scan.Name;
         using TransferLine uploading = new(console, "Publishing");
         PublishOptions options = new()
         {
-            Name = parsed.GetValue(_name) ?? (site is null ? siteName : site.Name) ?? scan.Name,
+            Name = parsed.GetValue(_name) ?? usualName,
+            Public = parsed.Has(_public),
             Epochs = EpochsFor(life, network, parsed),
             Permanent = parsed.Has(_permanent),
             Encoding = EncodingOption.Find(parsed, _encoding),
             AllowLeftovers = parsed.Has(_allowLeftovers),
             KeepUntil = await _keep.FindEndAsync(session, site, parsed, cancellationToken),
             Previous = parsed.GetValue(_previous) is { } previous ? BlobId.Parse(previous) : site?.CollectionId,
+            Replaces = site?.CollectionId,
             StateFile = parsed.GetValue(_state) ?? FindStateFile(scan, network, session.Account),
             Progress = uploading,
         };
@@ -186,15 +201,16 @@ internal sealed class PublishCommand(CommandConsole console)
             site = await sites.RepointAsync(site.Id, published.Id, EndOf(published.Status), MayShorten(life, parsed), cancellationToken);
         else if (siteName is not null)
             site = await sites.RegisterAsync(published.Id, siteName, cancellationToken);
-        return await ReportAsync(session, published, site, cancellationToken);
+        return await ReportAsync(session, published, site, plan.IsPrivate, cancellationToken);
     }
 
     private async Task<IReport> ReportAsync(
-        ClientSession session, PublishedCollection published, WalrusSite? site, CancellationToken cancellationToken)
+        ClientSession session, PublishedCollection published, WalrusSite? site, bool isPrivate, CancellationToken cancellationToken)
     {
         FieldReport? shortened = ShorteningNotice.Report(site, console);
-        Uri url = site is null ? published.Url : await session.Walrus.Sites.GetUrlAsync(site.Id, cancellationToken);
-        Uri gatewayUrl = new(session.Gateway.Http.BaseAddress!, $"/v1/collections/{published.Id}/");
+        // No gateway serves a private collection, so it has no URLs.
+        Uri? url = isPrivate ? null : site is null ? published.Url : await session.Walrus.Sites.GetUrlAsync(site.Id, cancellationToken);
+        Uri? gatewayUrl = isPrivate ? null : new(session.Gateway.Http.BaseAddress!, $"/v1/collections/{published.Id}/");
         FieldReport json = ToJson(published, url, site, gatewayUrl).AddObject("shortened", shortened);
         return new Report(Describe(published, url, site, gatewayUrl).WriteText, json.WriteJson);
     }

@@ -73,7 +73,7 @@ internal sealed class SiteMoveCommand(CommandConsole console)
     private async Task KeepAsync(WalrusClient walrus, BlobId collection, Epoch end, ParseResult parsed, CancellationToken cancellationToken)
     {
         // Any blob can be kept, but a site can show only a collection. Check that before funds are locked.
-        await walrus.Collections.OpenAsync(collection, cancellationToken);
+        await walrus.Collections.ListBlobsAsync(collection, cancellationToken);
         KeepPlan plan = await walrus.Collections.PlanKeepingAsync(collection, end, cancellationToken);
         _keep.RequireWithinLimit(plan.Cost, parsed);
         console.Error.WriteLine(KeepCommand.PriceOf(plan));

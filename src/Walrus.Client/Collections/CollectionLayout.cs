@@ -1,10 +1,12 @@
-using System.Security.Cryptography;
 using Walrus.Client.Quilts;
 using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Collections;
 
-/// <summary>A piece of content to store in a pack. Its bytes are not read again until the pack is stored.</summary>
+/// <summary>
+/// A piece of content to store in a pack. Its bytes are not read again until the pack is stored. The hash is that of its plain bytes, but
+/// it is measured and read as it is stored.
+/// </summary>
 internal sealed record Piece(Bytes32 Hash, int Length, ReadPiece Read);
 
 internal delegate void ReadPiece(Span<byte> destination);
@@ -21,7 +23,8 @@ internal sealed record Pack(Bytes32 Digest, int Length, Piece[] Pieces);
 /// </summary>
 internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long maxBlobSize)
 {
-    private const int MaxPackBytes = 16 << 20;
+    public const int MaxPackBytes = 16 << 20;
+
     private const int MaxInlineBytes = 256 << 10;
     private const int SmallBlobBytes = 1 << 20;
     private const string Json = "application/json", Binary = "application/octet-stream";
@@ -34,21 +37,26 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
     /// <summary>Whether an earlier pack may be reused although it also holds bytes that this version does not need.</summary>
     public bool AllowsLeftovers { get; init; }
 
+    /// <summary>The key of a private collection. The pieces of the files must be encrypted with it.</summary>
+    public CollectionKey? Key { get; init; }
+
+    private int TagBytes => Key is null ? 0 : CollectionKey.TagBytes;
+
     public static int ChunkBytes(long maxBlobSize) => (int)Math.Min(Chunk.MaxBytes, maxBlobSize);
 
     /// <summary>
     /// Guesses a file's content type from its name. A file without an extension, such as NFT metadata, is checked for JSON.
     /// </summary>
-    public static string GuessType(string path, ReadOnlySpan<byte> onlyChunk)
+    public static string GuessType(string path, ReadOnlySpan<byte> smallContent)
     {
         string name = path[(path.LastIndexOf('/') + 1)..];
         if (name.Contains('.', StringComparison.Ordinal))
             return FileTypes.Find(name) ?? Binary;
-        return onlyChunk.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] ? Json : Binary;
+        return smallContent.Trim(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] or [(byte)'[', .., (byte)']'] ? Json : Binary;
     }
 
     /// <summary>Finds the reusable chunks of an earlier version. Packs that are too small or contain unneeded bytes are skipped.</summary>
-    public Chunk[] FindReusable(ManifestRoot earlier, IEnumerable<Chunk> chunks, IReadOnlySet<BlobId> usable)
+    public Chunk[] FindReusable(ManifestRoot earlier, IEnumerable<Chunk> chunks, IReadOnlySet<BlobId> usable, bool allowsLeftovers)
     {
         Dictionary<Bytes32, int> needed = Pieces().ToDictionary(static piece => piece.Hash, static piece => piece.Length);
         IGrouping<BlobId, Chunk>[] packs =
@@ -63,7 +71,7 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
 
         uint SizeOf(BlobId blob) => earlier.Blobs[earlier.IndexOf(blob)].Size;
 
-        bool IsFullEnough(IGrouping<BlobId, Chunk> pack) => AllowsLeftovers
+        bool IsFullEnough(IGrouping<BlobId, Chunk> pack) => allowsLeftovers
             ? 2 * pack.Sum(static chunk => (long)chunk.Length) >= SizeOf(pack.Key)
             : CoverExactly(pack, SizeOf(pack.Key));
     }
@@ -104,13 +112,9 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
     /// <exception cref="CollectionTooLargeException">A file has too many chunks for one page.</exception>
     public List<Pack> PackPages()
     {
-        _pages = [.. ManifestPage.Split(files.Select(Describe)).Select(WritePage)];
+        _pages = [.. ManifestPage.Split(files.Select(Describe), Key).Select(WritePage)];
         ReusePages();
-        Piece[] unplaced =
-        [
-            .. _pages.Where(page => !_places.ContainsKey(page.Hash))
-                .Select(static page => new Piece(page.Hash, page.Bytes.Length, destination => page.Bytes.CopyTo(destination))),
-        ];
+        Piece[] unplaced = [.. _pages.Where(page => !_places.ContainsKey(page.Hash)).Select(page => ToPiece(page.Bytes, page.Hash))];
         return unplaced.Sum(static page => (long)page.Length) <= MaxInlineBytes ? [] : PackAll(unplaced);
     }
 
@@ -124,18 +128,11 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
         IEnumerable<Chunk> used = Pieces().Select(piece => _places[piece.Hash]).Concat(PageRef.PlacesOf(pages));
         ListedBlob[] blobs = [.. used.Select(static chunk => chunk.Blob).Distinct().Order().Select(id => new ListedBlob(id, _sizes[id]))];
 
-        ManifestRoot root = new(files.Count, files.Sum(static file => file.Size), blobs, pages);
+        ManifestRoot root = new(files.Count, files.Sum(static file => file.Size), blobs, pages) { Key = Key };
         byte[] bytes = root.ToBytes();
         return bytes.Length <= Math.Min(ManifestRoot.MaxBytes, maxBlobSize)
             ? (root, bytes)
             : throw new CollectionTooLargeException($"The folder needs {blobs.Length} blobs and {pages.Length} pages, too many to list.");
-    }
-
-    private static Pack ToPack(List<Piece> pieces)
-    {
-        using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        pieces.ForEach(piece => digest.AppendData(piece.Hash.ToArray()));
-        return new Pack(new Bytes32(digest.GetHashAndReset()), pieces.Sum(static piece => piece.Length), [.. pieces]);
     }
 
     /// <summary>Whether the chunks make up a whole pack, without a gap or an overlap.</summary>
@@ -167,6 +164,18 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
             _places.TryAdd(page.Hash, page);
     }
 
+    private Pack ToPack(List<Piece> pieces)
+    {
+        byte[] hashes = [.. pieces.SelectMany(static piece => piece.Hash.ToArray())];
+        return new Pack(Key?.HashPack(hashes) ?? Chunk.HashOf(hashes), pieces.Sum(static piece => piece.Length), [.. pieces]);
+    }
+
+    private Piece ToPiece(byte[] page, Bytes32 hash) => new(hash, page.Length + TagBytes, destination =>
+    {
+        page.CopyTo(destination);
+        Key?.Encrypt(hash, destination);
+    });
+
     private IEnumerable<Piece> Pieces() => files.SelectMany(static file => file.Pieces).DistinctBy(static piece => piece.Hash);
 
     private ManifestFile Describe(HashedFile file) =>
@@ -175,7 +184,7 @@ internal sealed class CollectionLayout(IReadOnlyList<HashedFile> files, long max
     private (string FirstPath, byte[] Bytes, Bytes32 Hash) WritePage(List<ManifestFile> page)
     {
         byte[] bytes = ManifestPage.ToBytes(page);
-        return bytes.Length <= ChunkBytes(maxBlobSize)
+        return bytes.Length + TagBytes <= ChunkBytes(maxBlobSize)
             ? (page[0].Path, bytes, Chunk.HashOf(bytes))
             : throw new CollectionTooLargeException($"'{page.MaxBy(static file => file.Size)!.Path}' is too large for a collection.");
     }

@@ -33,11 +33,15 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
 
     public ManifestRoot Root => root;
 
+    /// <summary>Whether the collection is private and its key is unknown, so that its files cannot be found or listed.</summary>
+    public bool IsLocked => root.IsLocked;
+
     /// <summary>All blobs that the root lists, followed by the root itself.</summary>
     public IEnumerable<BlobId> Blobs => root.Blobs.Select(static blob => blob.Id).Append(id);
 
     public async ValueTask<ManifestFile?> FindAsync(string path, CancellationToken cancellationToken)
     {
+        RequireUnlocked();
         int page = root.FindPage(path);
         if (page < 0)
             return null;
@@ -54,6 +58,7 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
     public async IAsyncEnumerable<FolderEntry> ListAsync(
         string folder, string firstName, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        RequireUnlocked();
         string from = folder + firstName;
         for (int page = Math.Max(root.FindPage(from), 0); page < root.Pages.Length; page = Math.Max(root.FindPage(from), page + 1))
         {
@@ -83,6 +88,7 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
     /// <exception cref="InvalidManifestException">A page is invalid, or the files do not add up to the root's totals.</exception>
     public async IAsyncEnumerable<ManifestFile> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        RequireUnlocked();
         long count = 0, size = 0;
         await foreach (ManifestFile[] page in ReadPagesAsync(cancellationToken).ConfigureAwait(false))
         {
@@ -128,10 +134,13 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
         return cache.Add(id, index, Parse(index, bytes), page.Length);
     }
 
-    private ManifestFile[] Parse(int index, ReadOnlyMemory<byte> bytes)
+    private ManifestFile[] Parse(int index, ReadOnlyMemory<byte> bytes) =>
+        ManifestPage.Parse(root, index, (root.Pages[index].Place is { } place ? root.Open(place, bytes) : bytes).Span);
+
+    private void RequireUnlocked()
     {
-        root.Pages[index].Place?.Verify(bytes.Span);
-        return ManifestPage.Parse(root, index, bytes.Span);
+        if (IsLocked)
+            throw new PrivateCollectionException($"Collection {id} is private. Reading it needs its encryption key.");
     }
 
     private readonly struct PathKey(string path) : IComparable<ManifestFile>

@@ -6,12 +6,18 @@ using static Walrus.Client.Collections.ManifestRoot;
 namespace Walrus.Client.Collections;
 
 /// <summary>A file of a collection.</summary>
-internal sealed record ManifestFile(string Path, string ContentType, long Size, Bytes32 Hash, Chunk[] Chunks);
+internal sealed record ManifestFile(string Path, string ContentType, long Size, Bytes32 Hash, Chunk[] Chunks)
+{
+    public InvalidManifestException HasWrongHash() => new($"'{Path}' does not have its listed SHA-256");
+}
 
 /// <summary>The format of a page, which lists files in the order of their paths (collections 1).</summary>
 internal static class ManifestPage
 {
     public const int MaxFiles = 4096;
+
+    /// <summary>No chunk takes more bytes of a page than this, even if it needs a blob id of its own.</summary>
+    public const int ChunkWeight = 80;
 
     private const int MaxTypeLength = 255;
 
@@ -36,7 +42,7 @@ internal static class ManifestPage
             Require(count is >= 1 and <= MaxFiles, "a page has no files or too many");
             var files = new ManifestFile[count];
             for (int i = 0; i < count; i++)
-                files[i] = ReadFile(ref reader, blobs);
+                files[i] = ReadFile(ref reader, root, blobs);
             reader.End();
 
             Require(BlobsOf(files).SequenceEqual(blobs.Select(static blob => blob.Id)), "a page's blobs are unused or out of order");
@@ -70,7 +76,7 @@ internal static class ManifestPage
     }
 
     /// <summary>Splits sorted files into pages (collections 2).</summary>
-    public static IEnumerable<List<ManifestFile>> Split(IEnumerable<ManifestFile> files)
+    public static IEnumerable<List<ManifestFile>> Split(IEnumerable<ManifestFile> files, CollectionKey? key)
     {
         List<ManifestFile> page = [];
         long weight = 0;
@@ -86,8 +92,8 @@ internal static class ManifestPage
 
             byte[] path = Encoding.UTF8.GetBytes(file.Path);
             page.Add(file);
-            weight += 128 + path.Length + file.ContentType.Length + 80L * file.Chunks.Length;
-            isFull = weight >= MaxWeight || Chunk.HashOf(path).ToArray()[0] == 0;
+            weight += 128 + path.Length + file.ContentType.Length + (long)ChunkWeight * file.Chunks.Length;
+            isFull = weight >= MaxWeight || (key?.HashPath(path) ?? Chunk.HashOf(path)).ToArray()[0] == 0;
         }
 
         if (page.Count > 0)
@@ -101,7 +107,7 @@ internal static class ManifestPage
         ? root.Blobs[index]
         : throw new InvalidManifestException("a page names a blob that the root does not list");
 
-    private static ManifestFile ReadFile(ref BcsReader reader, ListedBlob[] blobs)
+    private static ManifestFile ReadFile(ref BcsReader reader, ManifestRoot root, ListedBlob[] blobs)
     {
         string path = ReadPath(ref reader);
         string type = reader.String();
@@ -112,7 +118,8 @@ internal static class ManifestPage
             chunks[i] = chunks[i] with { Hash = chunks.Length == 1 ? hash : reader.Bytes32() };
 
         Require(IsContentType(type), "a content type is invalid");
-        Require(size == (ulong)chunks.Sum(static chunk => (long)chunk.Length), "a file's size is not that of its chunks");
+        Require(Array.TrueForAll(chunks, chunk => root.PlainLengthOf(chunk) > 0), "a chunk is empty");
+        Require(size == (ulong)chunks.Sum(chunk => (long)root.PlainLengthOf(chunk)), "a file's size is not that of its chunks");
         Require(size > 0 || hash == EmptyHash, "an empty file has the wrong SHA-256");
         return new ManifestFile(path, type, (long)size, hash, chunks);
     }

@@ -6,38 +6,41 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Client.Collections;
 
-/// <summary>The root blob, which identifies a collection and lists its totals, its other blobs and its pages (collections 1).</summary>
+/// <summary>The root blob, which identifies a collection and lists its totals, its other blobs and its pages (collections 1, 7).</summary>
 internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blobs, PageRef[] Pages)
 {
     public const int MaxBytes = 16 << 20;
 
-    private const byte Version = 1, Inline = 0, Stored = 1;
+    private const byte PublicVersion = 1, PrivateVersion = 2, Inline = 0, Stored = 1;
+    private const int MinBodyBytes = 17;
     private const ulong MaxTotal = (1UL << 53) - 1;
 
     public static ReadOnlySpan<byte> Magic => "WCOL"u8;
 
+    /// <summary>The key of a private collection, if the root was parsed with the right one.</summary>
+    public CollectionKey? Key { get; init; }
+
+    /// <summary>Whether the collection is private and its key is unknown. Only its blobs are known then.</summary>
+    public bool IsLocked { get; private init; }
+
+    public bool IsPrivate => IsLocked || Key is not null;
+
+    /// <summary>Parses a root. A private one is locked unless it was encrypted with <paramref name="key"/>.</summary>
     /// <exception cref="InvalidManifestException">The root is invalid.</exception>
-    public static ManifestRoot Parse(ReadOnlySpan<byte> bytes)
+    public static ManifestRoot Parse(ReadOnlySpan<byte> bytes, CollectionKey? key = null)
     {
         Require(bytes.StartsWith(Magic), "the blob is not a collection");
         Require(bytes.Length <= MaxBytes, "its root is larger than 16 MiB");
         try
         {
-            BcsReader reader = new(bytes[Magic.Length..]);
-            if (reader.U8() != Version)
-                throw new InvalidManifestException("it has a later version, which needs a newer release") { IsOfLaterVersion = true };
-            ulong files = reader.U64();
-            ulong size = reader.U64();
-            ListedBlob[] blobs = reader.Vector(static (ref BcsReader r) => new ListedBlob(BlobId.Read(ref r), r.U32()), minimumSize: 36);
-            PageRef[] pages = reader.Vector((ref BcsReader r) => ReadPage(ref r, blobs), minimumSize: 44);
-            reader.End();
-
-            Require(size <= MaxTotal, "its size is too large");
-            Require(files >= (ulong)pages.Length && files <= (ulong)pages.Length * ManifestPage.MaxFiles, "its count of files is wrong");
-            Require(Array.TrueForAll(blobs, static blob => blob.Size > 0), "it lists an empty blob");
-            Require(Ascends(blobs, static (left, right) => left.Id.CompareTo(right.Id)), "its blobs are out of order");
-            Require(Ascends(pages, PageRef.Order.Compare), "its pages are out of order");
-            return new ManifestRoot((long)files, (long)size, blobs, pages);
+            BcsReader reader = new(bytes);
+            reader.Fixed(Magic.Length);
+            return reader.U8() switch
+            {
+                PublicVersion => ReadBody(ref reader, blobs: null, key: null),
+                PrivateVersion => ReadPrivate(ref reader, key),
+                _ => throw new InvalidManifestException("it has a later version, which needs a newer release") { IsOfLaterVersion = true },
+            };
         }
         catch (BcsException exception)
         {
@@ -47,18 +50,29 @@ internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blob
 
     public byte[] ToBytes()
     {
-        BcsWriter writer = new();
-        writer.Fixed(Magic);
-        writer.U8(Version);
-        writer.U64((ulong)FileCount);
-        writer.U64((ulong)Size);
-        writer.Vector(Blobs, static (w, blob) =>
+        BcsWriter head = new(), body = new();
+        head.Fixed(Magic);
+        head.U8(Key is null ? PublicVersion : PrivateVersion);
+        body.U64((ulong)FileCount);
+        body.U64((ulong)Size);
+        (Key is null ? body : head).Vector(Blobs, static (w, blob) =>
         {
             w.Value(blob.Id);
             w.U32(blob.Size);
         });
-        writer.Vector(Pages, WritePage);
-        return writer.ToArray();
+        body.Vector(Pages, WritePage);
+        return Key?.EncryptRoot(head.ToArray(), body.ToArray()) ?? [.. head.ToArray(), .. body.ToArray()];
+    }
+
+    /// <summary>Returns the number of a file's or a page's bytes that a chunk holds.</summary>
+    public int PlainLengthOf(Chunk chunk) => chunk.Length - (Key is null ? 0 : CollectionKey.TagBytes);
+
+    /// <summary>Returns the verified plain bytes of a chunk or a page.</summary>
+    /// <exception cref="InvalidManifestException">The bytes do not match the hash.</exception>
+    public ReadOnlyMemory<byte> Open(Chunk chunk, ReadOnlyMemory<byte> stored)
+    {
+        ReadOnlyMemory<byte> plain = Key is null ? stored : Key.Decrypt(chunk.Hash, stored.Span) ?? throw chunk.HasWrongHash();
+        return Chunk.HashOf(plain.Span) == chunk.Hash ? plain : throw chunk.HasWrongHash();
     }
 
     /// <summary>Returns the index of a blob in <see cref="Blobs"/>, or a negative number if it is not listed.</summary>
@@ -84,6 +98,42 @@ internal sealed record ManifestRoot(long FileCount, long Size, ListedBlob[] Blob
     {
         string path = reader.String();
         return CollectionPath.FindFault(path) is { } fault ? throw new InvalidManifestException($"a path is invalid: {fault}") : path;
+    }
+
+    private static ListedBlob[] ReadBlobs(ref BcsReader reader)
+    {
+        ListedBlob[] blobs = reader.Vector(static (ref BcsReader r) => new ListedBlob(BlobId.Read(ref r), r.U32()), minimumSize: 36);
+        Require(Array.TrueForAll(blobs, static blob => blob.Size > 0), "it lists an empty blob");
+        Require(Ascends(blobs, static (left, right) => left.Id.CompareTo(right.Id)), "its blobs are out of order");
+        return blobs;
+    }
+
+    private static ManifestRoot ReadPrivate(ref BcsReader reader, CollectionKey? key)
+    {
+        ListedBlob[] blobs = ReadBlobs(ref reader);
+        ReadOnlySpan<byte> head = reader.Since(0), rest = reader.Fixed(reader.Remaining);
+        Require(rest.Length >= CollectionKey.SaltBytes + MinBodyBytes + CollectionKey.TagBytes, "its root is cut short");
+        if (key?.DecryptRoot(head, rest) is not { } plain)
+            return new ManifestRoot(FileCount: 0, Size: 0, blobs, Pages: []) { IsLocked = true };
+        BcsReader body = new(plain);
+        return ReadBody(ref body, blobs, key);
+    }
+
+    /// <summary>Reads the totals and the pages. A public root has its blobs between them.</summary>
+    private static ManifestRoot ReadBody(ref BcsReader reader, ListedBlob[]? blobs, CollectionKey? key)
+    {
+        ulong files = reader.U64();
+        ulong size = reader.U64();
+        ListedBlob[] listed = blobs ?? ReadBlobs(ref reader);
+        PageRef[] pages = reader.Vector((ref BcsReader r) => ReadPage(ref r, listed), minimumSize: 44);
+        reader.End();
+
+        Require(size <= MaxTotal, "its size is too large");
+        Require(files >= (ulong)pages.Length && files <= (ulong)pages.Length * ManifestPage.MaxFiles, "its count of files is wrong");
+        Require(Ascends(pages, PageRef.Order.Compare), "its pages are out of order");
+        ManifestRoot root = new((long)files, (long)size, listed, pages) { Key = key };
+        Require(PageRef.PlacesOf(pages).All(page => root.PlainLengthOf(page) > 0), "a page is empty");
+        return root;
     }
 
     private static PageRef ReadPage(ref BcsReader reader, ListedBlob[] blobs)
@@ -131,7 +181,7 @@ internal sealed record PageRef(string FirstPath, Chunk? Place, ReadOnlyMemory<by
     public static IEnumerable<Chunk> PlacesOf(IEnumerable<PageRef> pages) => pages.Select(static page => page.Place).OfType<Chunk>();
 }
 
-/// <summary>A range of a blob, with its SHA-256.</summary>
+/// <summary>A range of a blob, with the SHA-256 of its plain bytes. In a private collection, the range ends with a tag.</summary>
 internal readonly record struct Chunk(BlobId Blob, long Offset, int Length, Bytes32 Hash)
 {
     public const int MaxBytes = 4 << 20;
@@ -164,12 +214,7 @@ internal readonly record struct Chunk(BlobId Blob, long Offset, int Length, Byte
         writer.U32((uint)Length);
     }
 
-    /// <exception cref="InvalidManifestException">The bytes do not match the hash.</exception>
-    public void Verify(ReadOnlySpan<byte> bytes)
-    {
-        if (HashOf(bytes) != Hash)
-            throw new InvalidManifestException($"bytes {Offset} to {End} of blob {Blob} do not have the listed SHA-256");
-    }
+    public InvalidManifestException HasWrongHash() => new($"bytes {Offset} to {End} of blob {Blob} do not have the listed SHA-256");
 }
 
 /// <summary>Thrown when a manifest is invalid, or content does not match it.</summary>

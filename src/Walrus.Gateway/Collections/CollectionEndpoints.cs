@@ -184,6 +184,12 @@ internal sealed class CollectionEndpoints
         HttpRequest request = visit.Http.Request;
         CancellationToken aborted = visit.Http.RequestAborted;
         Manifest collection = await Opened.OpenAsync(visit.Collection, aborted);
+        if (collection.IsLocked)
+        {
+            string message = $"the collection {collection.Id} is private, so no gateway can serve it; download it with its encryption key";
+            throw new RefusalException(ErrorStatus.PermissionDenied, "PRIVATE_COLLECTION", message);
+        }
+
         WebsiteRules rules = visit.IsOrigin ? await Opened.GetRulesAsync(collection, aborted) : WebsiteRules.Plain;
         CollectionFiles files = new(collection, rules.HiddenFile, aborted);
         if (!visit.IsOrigin && visit.Path is "" or [.., '/'] && FolderListing.WantsJson(request) && await files.HasFolderAsync(visit.Path))

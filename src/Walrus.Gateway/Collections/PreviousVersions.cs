@@ -37,9 +37,10 @@ internal sealed partial class PreviousVersions(LedgerReplica replica, OpenCollec
             ManifestFile? file = await new CollectionFiles(collection, hidden: SiteFiles.Headers, cancellationToken).FindAsync(path);
             return file is null || IsPage(file) ? null : (collection, file);
         }
-        catch (Exception ex) when (ex is RefusalException { StatusCode: 404 or 451 } or InvalidManifestException)
+        catch (Exception ex)
+            when (ex is RefusalException { StatusCode: 404 or 451 } or InvalidManifestException or PrivateCollectionException)
         {
-            // The previous version may have been deleted or blocked, or may not be a valid collection.
+            // The previous version may have been deleted or blocked, may be private, or may not be a valid collection.
             return null;
         }
     }

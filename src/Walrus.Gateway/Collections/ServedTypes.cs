@@ -53,7 +53,7 @@ internal sealed partial class ServedTypes(BlobPieces pieces, ReadPayments paymen
     public async ValueTask<string> FindAsync(ManifestFile file, CancellationToken cancellationToken)
     {
         if (!IsGuessed(file) || !file.ContentType.EndsWith(Utf8Suffix, StringComparison.Ordinal)
-            || file.Chunks is not [{ Length: <= FileSender.MaxCachedBytes } chunk] || payments.HasPrice)
+            || file is not { Size: <= FileSender.MaxCachedBytes, Chunks: [var chunk, ..] } || payments.HasPrice)
             return ByName(file);
 
         ByteRange sample = new(chunk.Offset, Math.Min(chunk.Length, SampleBytes));

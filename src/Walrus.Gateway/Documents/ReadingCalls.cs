@@ -161,6 +161,7 @@ internal static class ReadingCalls
             },
             new(302, "The path is a folder, and lacks a trailing slash."),
             new(400, "The id is malformed (plain text), or the blob is not a valid collection.", Content.Text, Content.Error),
+            new(403, $"{TooLarge} Or the collection is private (PRIVATE_COLLECTION).", Content.Error),
             new(404, "There is no such collection, site or file.", Content.Error),
             .. Ranges,
         ]);

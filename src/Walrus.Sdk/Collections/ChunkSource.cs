@@ -34,10 +34,26 @@ internal sealed class ChunkSource(ClientDependencies parts)
         ?? throw new WalrusException(WalrusError.Refused, $"Blob {id} is not a collection.", new InvalidManifestException("no root"));
 
     /// <summary>Lists a collection's blobs, with the root last. If the id is not a collection, returns only that blob.</summary>
-    public async Task<SizedBlob[]> ListBlobsAsync(BlobId id, CancellationToken cancellationToken)
+    public async Task<SizedBlob[]> ListBlobsAsync(BlobId id, CancellationToken cancellationToken) =>
+        (await InspectAsync(id, cancellationToken).ConfigureAwait(false)).Blobs;
+
+    /// <summary>Like <see cref="ListBlobsAsync"/>, but also returns the manifest if the id is a collection.</summary>
+    public async Task<(SizedBlob[] Blobs, Manifest? Manifest)> InspectAsync(BlobId id, CancellationToken cancellationToken)
     {
         (Manifest? manifest, long size) = await TryOpenAsync(id, cancellationToken).ConfigureAwait(false);
-        return [.. manifest?.Root.Blobs.Select(static blob => new SizedBlob(blob.Id, blob.Size)) ?? [], new SizedBlob(id, size)];
+        IEnumerable<SizedBlob> listed = manifest?.Root.Blobs.Select(static blob => new SizedBlob(blob.Id, blob.Size)) ?? [];
+        return ([.. listed, new SizedBlob(id, size)], manifest);
+    }
+
+    /// <summary>Reads a whole pack, and checks it against its id.</summary>
+    /// <exception cref="WalrusException">The pack cannot be read, or does not match its id.</exception>
+    public async Task VerifyAsync(ListedBlob pack, CancellationToken cancellationToken)
+    {
+        if (pack.Size > CollectionLayout.MaxPackBytes)
+            throw new WalrusException(WalrusError.Refused, $"Blob {pack.Id} is larger than a pack, so checking it needs the key.");
+        byte[] bytes = new byte[pack.Size];
+        await ReadAsync(pack.Id, offset: 0, bytes, cancellationToken).ConfigureAwait(false);
+        await CheckAsync(pack.Id, bytes, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Fetches chunks, combining nearby chunks into one request.</summary>
@@ -114,22 +130,27 @@ internal sealed class ChunkSource(ClientDependencies parts)
 
         byte[] bytes = new byte[content.Length];
         await content.ReadExactlyAsync(bytes, cancellationToken).ConfigureAwait(false);
-        RedStuffParameters encoding = parts.Verified?.Limits.Encoding
-            ?? WalrusClient.LimitsOf(await parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)).Encoding;
         // Only a full blob can be the root of a collection.
-        if (BlobCheck.Require(id, new MemoryBlobSource(bytes), encoding, EncodingType.RS2, cancellationToken) != EncodingType.RS2)
+        if (await CheckAsync(id, bytes, cancellationToken).ConfigureAwait(false) != EncodingType.RS2)
             return (null, bytes.Length);
 
         try
         {
-            return bytes.AsSpan().StartsWith(ManifestRoot.Magic)
-                ? (new Manifest(id, ManifestRoot.Parse(bytes), FetchAsync, new PageCache(CachedPageBytes)), bytes.Length)
-                : (null, bytes.Length);
+            ManifestRoot? root = bytes.AsSpan().StartsWith(ManifestRoot.Magic) ? ManifestRoot.Parse(bytes, parts.CollectionKey) : null;
+            return (root is null ? null : new Manifest(id, root, FetchAsync, new PageCache(CachedPageBytes)), bytes.Length);
         }
         catch (InvalidManifestException exception)
         {
             throw GatewayConnection.Translate(exception)!;
         }
+    }
+
+    /// <summary>Checks a whole blob against its id, and returns its encoding.</summary>
+    private async Task<EncodingType> CheckAsync(BlobId id, byte[] bytes, CancellationToken cancellationToken)
+    {
+        RedStuffParameters encoding = parts.Verified?.Limits.Encoding
+            ?? WalrusClient.LimitsOf(await parts.Gateway.GetNetworkAsync(cancellationToken).ConfigureAwait(false)).Encoding;
+        return BlobCheck.Require(id, new MemoryBlobSource(bytes), encoding, EncodingType.RS2, cancellationToken);
     }
 
     private sealed record JoinedRange(BlobId Blob, long Start)

@@ -18,7 +18,7 @@ internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Ac
     private ObjectId[] _copies = [];
     private ManifestFile[] _files = [];
 
-    /// <summary>A collection's packs. The manifest is null if the collection is blocked.</summary>
+    /// <summary>A collection's packs. The manifest is null if the collection is blocked, or is private and the key is unknown.</summary>
     private sealed record Contents(BlobId Id, BlobId[] Packs, Manifest? Manifest);
 
     public async Task<DeletedCollection> RunAsync(CancellationToken cancellationToken)
@@ -98,7 +98,7 @@ internal sealed class CollectionDeletion(ClientDependencies parts, BlobId id, Ac
         try
         {
             Manifest manifest = await _source.OpenAsync(collection, cancellationToken).ConfigureAwait(false);
-            return new Contents(collection, [.. manifest.Root.Blobs.Select(static blob => blob.Id)], manifest);
+            return new Contents(collection, [.. manifest.Root.Blobs.Select(static blob => blob.Id)], manifest.IsLocked ? null : manifest);
         }
         catch (WalrusException ex) when (ex.IsBlocked)
         {

@@ -7,7 +7,11 @@ namespace Walrus.Sdk;
 
 /// <summary>One of an account's collections. The lifespan is null if any of its blobs is missing.</summary>
 /// <remarks>An entry is unverified if only an attribute associates it with the account, because anyone can write attributes.</remarks>
-internal sealed record InventoryEntry(BlobId Id, string? Name, Lifespan? Lifespan, bool IsUnverified);
+internal sealed record InventoryEntry(BlobId Id, string? Name, Lifespan? Lifespan, bool IsUnverified)
+{
+    /// <summary>The epoch in which the first known copy of its root was registered. The ledger records no finer time.</summary>
+    public Epoch? Published { get; init; }
+}
 
 /// <summary>
 /// Lists the collections that an account owns or has kept (funded for renewal). A kept collection has no owner, so it is included if an
@@ -23,7 +27,11 @@ internal sealed class CollectionInventory(ClientDependencies parts)
     private readonly Lifespans _lifespans = new(parts);
 
     /// <summary>A possible entry. <c>OwnEnd</c> is the end epoch of the account's own copy, if it has one.</summary>
-    private sealed record Candidate(BlobId Id, string? Name, Epoch? OwnEnd = null, bool IsUnverified = false);
+    private sealed record Candidate(BlobId Id, string? Name, Epoch? OwnEnd = null, bool IsUnverified = false, Epoch? Published = null)
+    {
+        public static Candidate Of(LedgerBlob root) =>
+            new(root.BlobId, FileHeaders.Of(root.Attributes).Name, Published: root.RegisteredEpoch);
+    }
 
     private Address Account => parts.Client.Account.Address;
 
@@ -36,6 +44,7 @@ internal sealed class CollectionInventory(ClientDependencies parts)
         IEnumerable<BlobId> ids = candidates.Select(static candidate => candidate.Id);
         HoldingsBody roots = await new Holdings(parts).GetAsync(ids, cancellationToken).ConfigureAwait(false);
 
+        ILookup<BlobId, Epoch?> published = found.ToLookup(static one => one.Id, static one => one.Published);
         List<InventoryEntry> entries = [];
         int unverified = 0;
         foreach ((Candidate candidate, HoldingBody root) in candidates.Zip(roots.Blobs))
@@ -49,7 +58,8 @@ internal sealed class CollectionInventory(ClientDependencies parts)
             Lifespan? lifespan = candidate.IsUnverified && unverified > MaxUnverifiedReads
                 ? OfRootOnly(root)
                 : await _lifespans.FindAsync(root, cancellationToken).ConfigureAwait(false);
-            entries.Add(new InventoryEntry(candidate.Id, candidate.Name, lifespan, candidate.IsUnverified));
+            Epoch? first = published[candidate.Id].Min();
+            entries.Add(new InventoryEntry(candidate.Id, candidate.Name, lifespan, candidate.IsUnverified) { Published = first });
         }
 
         return entries;
@@ -63,7 +73,7 @@ internal sealed class CollectionInventory(ClientDependencies parts)
     {
         List<Candidate> candidates = [];
         await foreach (LedgerBlob root in ListRootsAsync("owner", cancellationToken).ConfigureAwait(false))
-            candidates.Add(new Candidate(root.BlobId, FileHeaders.Of(root.Attributes).Name, root.Storage.End));
+            candidates.Add(Candidate.Of(root) with { OwnEnd = root.Storage.End });
 
         await foreach (WalrusSite site in parts.Client.Sites.ListAsync(cancellationToken).ConfigureAwait(false))
         {
@@ -86,7 +96,7 @@ internal sealed class CollectionInventory(ClientDependencies parts)
                 break;
             }
 
-            candidates.Add(new Candidate(root.BlobId, FileHeaders.Of(root.Attributes).Name, IsUnverified: true));
+            candidates.Add(Candidate.Of(root) with { IsUnverified = true });
         }
 
         return candidates;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Security.Cryptography;
 using Walrus.Client.Collections;
 using Walrus.Core.Identifiers;
@@ -6,11 +5,13 @@ using Walrus.Core.Identifiers;
 namespace Walrus.Sdk;
 
 /// <summary>
-/// Hashes the files to publish, without keeping their content. When the files are read again for upload, each chunk is checked against its
-/// hash.
+/// Cuts and hashes the files to publish, without keeping their content. When the files are read again for upload, each chunk is checked
+/// against its hash, and only then encrypted.
 /// </summary>
 internal static class FileHashing
 {
+    private const int ReadBytes = 1 << 20;
+
     /// <summary>Validates the files and sorts them by path.</summary>
     /// <exception cref="ArgumentException">A path or a content type is invalid, or two paths conflict.</exception>
     public static CollectionFile[] Sort(IEnumerable<CollectionFile> files)
@@ -20,14 +21,27 @@ internal static class FileHashing
     }
 
     public static async Task<HashedFile[]> HashAsync(
-        CollectionFile[] sorted, int chunkBytes, IProgress<long>? progress, CancellationToken cancellationToken)
+        CollectionFile[] sorted, int chunkBytes, CollectionKey? key, IProgress<long>? progress, CancellationToken cancellationToken)
     {
         var hashed = new HashedFile[sorted.Length];
         long done = 0;
         await Parallel.ForAsync(0, sorted.Length, cancellationToken, (index, stop) =>
         {
-            hashed[index] = Hash(sorted[index], chunkBytes, count => progress?.Report(Interlocked.Add(ref done, count)), stop);
+            hashed[index] = Hash(sorted[index], chunkBytes, key, count => progress?.Report(Interlocked.Add(ref done, count)), stop);
             return ValueTask.CompletedTask;
+        }).ConfigureAwait(false);
+        return hashed;
+    }
+
+    /// <summary>Returns the SHA-256 of each file, in the given order.</summary>
+    public static async Task<(string Path, Bytes32 Hash)[]> HashWholeAsync(CollectionFile[] files, CancellationToken cancellationToken)
+    {
+        var hashed = new (string, Bytes32)[files.Length];
+        await Parallel.ForAsync(0, files.Length, cancellationToken, async (index, stop) =>
+        {
+            using Stream content = files[index].Open();
+            using BufferedStream buffered = new(content, (int)Math.Clamp(content.Length, 1, ReadBytes));
+            hashed[index] = (files[index].Path, new Bytes32(await SHA256.HashDataAsync(buffered, stop).ConfigureAwait(false)));
         }).ConfigureAwait(false);
         return hashed;
     }
@@ -54,43 +68,54 @@ internal static class FileHashing
         return null;
     }
 
-    private static HashedFile Hash(CollectionFile file, int chunkBytes, Action<int> report, CancellationToken cancellationToken)
+    /// <summary>Cuts a file by its content, or at fixed offsets if its chunks might not fit in a page.</summary>
+    private static HashedFile Hash(CollectionFile file, int chunkBytes, CollectionKey? key, Action<int> report, CancellationToken stop)
     {
         using Stream content = file.Open();
-        long size = content.Length;
-        using IncrementalHash? whole = size > chunkBytes ? IncrementalHash.CreateHash(HashAlgorithmName.SHA256) : null;
-        byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(size, chunkBytes));
-        var pieces = new Piece[(size + chunkBytes - 1) / chunkBytes];
-        for (int index = 0; index < pieces.Length; index++)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            long offset = (long)index * chunkBytes;
-            Span<byte> chunk = buffer.AsSpan(0, (int)Math.Min(size - offset, chunkBytes));
-            if (content.ReadAtLeast(chunk, chunk.Length, throwOnEndOfStream: false) < chunk.Length)
-                throw Changed(file);
-            whole?.AppendData(chunk);
-            pieces[index] = ToPiece(file, size, offset, chunk);
-            report(chunk.Length);
-        }
+        long size = content.Length, maxChunks = chunkBytes / ManifestPage.ChunkWeight;
+        int maxBytes = chunkBytes - CollectionKey.TagBytes;
+        HashedFile? hashed = size <= maxChunks * Cut.AverageBytes ? HashWith(Cut.ByContent(maxBytes, key)) : null;
+        if (hashed?.Pieces.Length <= maxChunks)
+            return hashed;
+        content.Position = 0;
+        return HashWith(Cut.Fixed(key is null ? chunkBytes : maxBytes));
 
-        string type = file.ContentType ?? CollectionLayout.GuessType(file.Path, buffer.AsSpan(0, pieces.Length == 1 ? (int)size : 0));
-        ArrayPool<byte>.Shared.Return(buffer);
-        Bytes32 hash = whole is not null ? new(whole.GetHashAndReset()) : pieces is [var only] ? only.Hash : Chunk.HashOf([]);
-        return content.ReadByte() < 0 ? new HashedFile(file.Path, type, size, hash, pieces) : throw Changed(file);
+        HashedFile HashWith(Cut cut)
+        {
+            using ChunkReader reader = new(content, size, cut);
+            bool isOneChunk = size <= Math.Min(Cut.MinBytes, maxBytes);
+            using IncrementalHash? whole = isOneChunk ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            List<Piece> pieces = [];
+            while (reader.Read() is { IsEmpty: false } chunk)
+            {
+                stop.ThrowIfCancellationRequested();
+                whole?.AppendData(chunk);
+                pieces.Add(ToPiece(file, size, reader.Position - chunk.Length, chunk, key));
+                report(chunk.Length);
+            }
+
+            if (reader.Position < size || content.ReadByte() >= 0)
+                throw Changed(file);
+            string type = file.ContentType ?? CollectionLayout.GuessType(file.Path, size <= chunkBytes ? reader.SmallContent : []);
+            Bytes32 hash = whole is not null ? new(whole.GetHashAndReset()) : pieces is [var only] ? only.Hash : Chunk.HashOf([]);
+            return new HashedFile(file.Path, type, size, hash, [.. pieces]);
+        }
     }
 
-    private static Piece ToPiece(CollectionFile file, long size, long offset, ReadOnlySpan<byte> chunk)
+    private static Piece ToPiece(CollectionFile file, long size, long offset, ReadOnlySpan<byte> chunk, CollectionKey? key)
     {
         Bytes32 hash = Chunk.HashOf(chunk);
-        return new Piece(hash, chunk.Length, destination =>
+        int length = chunk.Length;
+        return new Piece(hash, length + (key is null ? 0 : CollectionKey.TagBytes), destination =>
         {
             using Stream content = file.Open();
             if (content.Length != size)
                 throw Changed(file);
             content.Position = offset;
-            if (content.ReadAtLeast(destination, destination.Length, throwOnEndOfStream: false) < destination.Length
-                || Chunk.HashOf(destination) != hash)
+            Span<byte> plain = destination[..length];
+            if (content.ReadAtLeast(plain, length, throwOnEndOfStream: false) < length || Chunk.HashOf(plain) != hash)
                 throw Changed(file);
+            key?.Encrypt(hash, destination);
         });
     }
 

@@ -13,6 +13,8 @@ internal sealed class FolderScan
 {
     private static readonly string[] Defaults = [.. SecretContent.PrivateNames, ".DS_Store", "Thumbs.db", IgnoreFile.Name];
 
+    private static readonly IgnoreRules DefaultRules = new(Defaults);
+
     // Hidden entries such as .well-known are included, and an unreadable folder is an error.
     private static readonly EnumerationOptions Everything = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
 
@@ -47,6 +49,19 @@ internal sealed class FolderScan
         FolderScan scan = new(root, new IgnoreRules([.. Defaults, .. own, .. ignored]), followsLinks);
         scan.Add(root, prefix: "", open: []);
         return scan;
+    }
+
+    /// <summary>Whether publishing leaves a file out even without ignore rules.</summary>
+    public static bool LeavesOutByDefault(string path) => DefaultRules.Ignores(path, isFolder: false)
+        || FolderContents.FoldersOf(path).Any(static folder => DefaultRules.Ignores(folder, isFolder: true));
+
+    /// <summary>Returns a file that the ignore rules exclude, or null if the folder has none at this path.</summary>
+    public CollectionFile? FindLeftOut(string path)
+    {
+        bool isLeftOut = LeftOut.Exists(left => left == path || (left is [.., '/'] && path.StartsWith(left, StringComparison.Ordinal)));
+        bool isSafe = !OperatingSystem.IsWindows() || PortablePaths.IsValidOnWindows(path);
+        FileInfo? file = isLeftOut && isSafe ? new(Path.Join(_root, path)) : null;
+        return file is { Exists: true } ? new CollectionFile(path, () => Open(file.FullName, file.Length)) : null;
     }
 
     /// <summary>Resolves the links in every segment of an absolute path.</summary>

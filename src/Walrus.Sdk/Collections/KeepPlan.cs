@@ -77,7 +77,8 @@ internal sealed class KeepPlan
     }
 
     /// <summary>
-    /// Returns a warning if the packs contain bytes that the collection does not use, as after an update with release 1.1.
+    /// Returns a warning if the packs contain bytes that the collection does not use, as after an update with release 1.1. Without the
+    /// key of a private collection, that is unknown.
     /// </summary>
     public async Task<string?> CheckLeftoversAsync(CancellationToken cancellationToken)
     {
@@ -87,6 +88,8 @@ internal sealed class KeepPlan
         {
             ChunkSource source = new(_parts) { MayBuyRoots = false };
             Manifest manifest = await source.OpenAsync(_blobs[^1].Id, cancellationToken).ConfigureAwait(false);
+            if (manifest.IsLocked)
+                return null;
             HashSet<Chunk> used = [.. PageRef.PlacesOf(manifest.Root.Pages)];
             await foreach (ManifestFile file in manifest.ReadAllAsync(cancellationToken).ConfigureAwait(false))
                 used.UnionWith(file.Chunks);

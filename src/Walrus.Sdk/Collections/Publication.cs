@@ -37,12 +37,12 @@ internal sealed class Publication
     private long _uploaded;
     private ulong _paid;
 
-    private Publication(ClientDependencies parts, PublishOptions options, Prices prices, uint epochs, CollectionLayout layout)
+    private Publication(
+        ClientDependencies parts, PublishOptions options, Prices prices, uint epochs, PublishState state, CollectionLayout layout)
     {
-        (_parts, _options, _prices) = (parts, options, prices);
+        (_parts, _options, _prices, _state) = (parts, options, prices, state);
         _holdings = new Holdings(parts);
         _probed = new Holdings(parts) { Probes = true };
-        _state = new PublishState(options.StateFile, epochs);
         Encoding = options.Encoding ?? _state.Encoding ?? EncodingType.RS2;
         _layout = layout;
         _keptUntil = KeptEndOf(options, prices);
@@ -64,8 +64,15 @@ internal sealed class Publication
 
     public long Size { get; private set; }
 
+    public bool IsPrivate => _layout.Key is not null;
+
+    public Bytes32 Digest { get; private init; }
+
     /// <summary>The number of bytes to upload.</summary>
     public long NewBytes { get; private set; }
+
+    /// <summary>About how many fewer bytes would be uploaded if leftovers were allowed.</summary>
+    public long LeftoversWouldSave { get; private set; }
 
     /// <summary>The estimated cost of the new blobs, in FROST. The gateway pays it, unless a verifying client has an account.</summary>
     public ulong StoreCost { get; private set; }
@@ -86,15 +93,20 @@ internal sealed class Publication
         await Task.Run(() => PublishChecks.Run(sorted, warn, cancellationToken), cancellationToken).ConfigureAwait(false);
         Prices prices = await Prices.GetAsync(parts.Gateway, cancellationToken).ConfigureAwait(false);
         uint epochs = EpochsOf(options, prices);
+        PublishState state = new(options.StateFile, epochs);
+        CollectionKey? key = parts.CollectionKey;
+        if (key is null && !options.Public)
+            await PrivacyGuard.RequireNonePrivateAsync(parts, options, state, cancellationToken).ConfigureAwait(false);
         if (prices.Info.ReadPrice > 0)
             warn("Reads have a price on this network, and browsers cannot pay it. Only clients that pay can read these files.");
 
         GatewayLimits limits = await GatewayLimits.GetAsync(parts, cancellationToken).ConfigureAwait(false);
         long maxBlobSize = Math.Min(prices.Encoding.MaxBlobSize, limits.PackBytes);
         int chunkBytes = CollectionLayout.ChunkBytes(maxBlobSize);
-        HashedFile[] hashed = await FileHashing.HashAsync(sorted, chunkBytes, hashing, cancellationToken).ConfigureAwait(false);
-        CollectionLayout layout = new(hashed, maxBlobSize) { AllowsLeftovers = options.AllowLeftovers };
-        Publication publication = new(parts, options, prices, epochs, layout);
+        HashedFile[] hashed = await FileHashing.HashAsync(sorted, chunkBytes, key, hashing, cancellationToken).ConfigureAwait(false);
+        CollectionLayout layout = new(hashed, maxBlobSize) { AllowsLeftovers = options.AllowLeftovers, Key = key };
+        Bytes32 digest = ContentDigest.Of(hashed.Select(static file => (file.Path, file.Hash)));
+        Publication publication = new(parts, options, prices, epochs, state, layout) { Digest = digest };
         return await GatewayConnection.TranslateAsync(publication.PlanAsync(limits, warn, cancellationToken)).ConfigureAwait(false);
     }
 
@@ -104,7 +116,7 @@ internal sealed class Publication
     {
         if (AccountCost > 0)
             await _parts.Client.Account.RequireBalanceAsync(AccountCost, cancellationToken).ConfigureAwait(false);
-        _state.Begin(_need.End);
+        _state.Begin(_need.End, IsPrivate);
         await StoreAllAsync(_filePacks, Encoding, cancellationToken).ConfigureAwait(false);
         await StoreAllAsync(_layout.PackPages(), EncodingType.RS2, cancellationToken).ConfigureAwait(false);
         (ManifestRoot root, byte[] bytes) = _layout.WriteRoot();
@@ -112,12 +124,16 @@ internal sealed class Publication
 
         SizedBlob[] blobs = [.. root.Blobs.Select(static blob => new SizedBlob(blob.Id, blob.Size)), new SizedBlob(id, bytes.Length)];
         _paid += await _holdings.ExtendAsync(blobs, _need, cancellationToken).ConfigureAwait(false);
-        _state.Finish(id, Encoding);
+        _state.Finish(id, Encoding, IsPrivate);
         CollectionStatus status = _keptUntil is { } until
             ? await KeepAsync(blobs, until, cancellationToken).ConfigureAwait(false)
             : await _holdings.GetStatusAsync(blobs, cancellationToken).ConfigureAwait(false);
         Uri url = await _parts.Gateway.GetOriginAsync(id.ToString(), cancellationToken).ConfigureAwait(false);
-        return new PublishedCollection(id, url, FileCount, Size, _uploaded, _paid, status) { Encoding = Encoding };
+        return new PublishedCollection(id, url, FileCount, Size, _uploaded, _paid, status)
+        {
+            Encoding = Encoding,
+            ContentDigest = Digest.ToString(),
+        };
     }
 
     private static Epoch? KeptEndOf(PublishOptions options, Prices prices) => options switch
@@ -191,17 +207,10 @@ internal sealed class Publication
             Manifest earlier = await source.OpenAsync(previous, cancellationToken).ConfigureAwait(false);
             HashSet<BlobId> usable = await SelectPacksAsync(earlier.Root, cancellationToken).ConfigureAwait(false);
             knowsEncoding = true;
-            IAsyncEnumerable<Chunk> listed = earlier.ReadAllAsync(cancellationToken).SelectMany(static file => file.Chunks);
-            List<Chunk> chunks = await listed.ToListAsync(cancellationToken).ConfigureAwait(false);
-            Chunk[] reusable = _layout.FindReusable(earlier.Root, chunks, usable);
-
-            // Verify the chunks unless the state file records this collection. Anyone can send the account a collection or a site, and its
-            // manifest may list a known hash for different bytes.
-            if (previous != _state.Collection)
-                await VerifyAsync(source, reusable, cancellationToken).ConfigureAwait(false);
-            _layout.Reuse(earlier.Root, reusable, usable);
-            if (_options.AllowLeftovers && _need.IsPermanent)
-                warn("Leftovers of removed or changed files become permanent with this version.");
+            if (earlier.IsLocked || earlier.Root.IsPrivate != IsPrivate)
+                warn($"Everything counts as new, because the previous version {DescribeOtherKind(earlier.Root)}.");
+            else
+                await ReusePacksAsync(earlier, source, usable, warn, cancellationToken).ConfigureAwait(false);
         }
         catch (WalrusException ex) when (ex is { IsTransient: true, LacksSlivers: false } && !knowsEncoding)
         {
@@ -213,6 +222,27 @@ internal sealed class Publication
         {
             warn($"Everything counts as new, because the previous version is not used. {ex.Message}");
         }
+    }
+
+    private string DescribeOtherKind(ManifestRoot earlier) =>
+        !earlier.IsPrivate ? "is public" : IsPrivate ? "has another key" : "is private";
+
+    private async Task ReusePacksAsync(
+        Manifest earlier, ChunkSource source, HashSet<BlobId> usable, Action<string> warn, CancellationToken cancellationToken)
+    {
+        IAsyncEnumerable<Chunk> listed = earlier.ReadAllAsync(cancellationToken).SelectMany(static file => file.Chunks);
+        List<Chunk> chunks = await listed.ToListAsync(cancellationToken).ConfigureAwait(false);
+        Chunk[] most = _layout.FindReusable(earlier.Root, chunks, usable, allowsLeftovers: true);
+        Chunk[] reusable = _options.AllowLeftovers ? most : _layout.FindReusable(earlier.Root, chunks, usable, allowsLeftovers: false);
+
+        // Verify the chunks unless the state file records this collection. Anyone can send the account a collection or a site, and its
+        // manifest may list a known hash for different bytes.
+        if (earlier.Id != _state.Collection)
+            await VerifyAsync(earlier.Root, source, reusable, cancellationToken).ConfigureAwait(false);
+        _layout.Reuse(earlier.Root, reusable, usable);
+        LeftoversWouldSave = Math.Max(most.Sum(static chunk => (long)chunk.Length) - reusable.Sum(static chunk => (long)chunk.Length), 0);
+        if (_options.AllowLeftovers && _need.IsPermanent)
+            warn("Leftovers of removed or changed files become permanent with this version.");
     }
 
     /// <summary>
@@ -232,14 +262,14 @@ internal sealed class Publication
         bool HasWantedEncoding(HoldingBody pack) => pack.GetEncoding() == (pagePacks.Contains(pack.BlobId) ? EncodingType.RS2 : Encoding);
     }
 
-    private static async Task VerifyAsync(ChunkSource source, Chunk[] chunks, CancellationToken cancellationToken)
+    private static async Task VerifyAsync(ManifestRoot root, ChunkSource source, Chunk[] chunks, CancellationToken cancellationToken)
     {
         long total = 0;
         foreach (Chunk[] batch in chunks.GroupBy(chunk => (total += chunk.Length) / VerifiedAtOnce, static (_, some) => some.ToArray()))
         {
             ReadOnlyMemory<byte>[] fetched = await source.FetchAsync(batch, cancellationToken).ConfigureAwait(false);
             foreach ((Chunk chunk, ReadOnlyMemory<byte> bytes) in batch.Zip(fetched))
-                chunk.Verify(bytes.Span);
+                _ = root.Open(chunk, bytes);
         }
     }
 

@@ -214,6 +214,8 @@ public sealed class ManifestTests
         try
         {
             var root = ManifestRoot.Parse(bytes);
+            if (root.IsLocked)
+                return false;
             Assert.Equal(bytes, root.ToBytes());
             foreach ((int index, PageRef page) in root.Pages.Index().Where(static page => page.Item.Place is null))
                 Assert.Equal(page.Inline.ToArray(), ManifestPage.ToBytes(ManifestPage.Parse(root, index, page.Inline.Span)));
@@ -256,7 +258,7 @@ public sealed class ManifestTests
             CollectionLayout layout = new(sorted, maxBlobSize: 1 << 30) { AllowsLeftovers = AllowsLeftovers };
             HashSet<BlobId> usable = [.. earlier?.Blobs ?? []];
             if (earlier is not null)
-                layout.Reuse(earlier.Root, layout.FindReusable(earlier.Root, ChunksOf(earlier), usable), usable);
+                layout.Reuse(earlier.Root, layout.FindReusable(earlier.Root, ChunksOf(earlier), usable, AllowsLeftovers), usable);
             layout.PackFiles().ForEach(Store);
             List<Pack> pages = layout.PackPages();
             pages.ForEach(Store);

@@ -166,6 +166,7 @@ public sealed partial class CollectionRouteTests
             (Text("sjis.html", "<META http-equiv=content-type content=\"text/html; charset=Shift_JIS\">"), "text/html"),
             (Text("latin.css", "@charset \"iso-8859-1\";"), "text/css"),
             (CollectionFile.FromBytes("latin.csv", Encoding.Latin1.GetBytes("café,1")), "text/csv"),
+            (CollectionFile.FromBytes("chunks.csv", [0xff, .. GatewayFixture.Bytes(5, 1_000_000)]), "text/csv"),
             (Text("utf.html", "<meta charSet=\"UTF-8\"/>"), Utf8Page), (Text("cut.html", $"a{new string('é', 600)}"), Utf8Page),
         ];
         BlobId id = (await fixture.Network.Walrus.Collections.PublishAsync(expected.Select(static entry => entry.File))).Id;

@@ -27,6 +27,15 @@ public sealed class OldSiteTests
         await AssertServesAsync(CollectionOf(Dataset), Dataset);
         await AssertServesAsync(site, Final);
 
+        // The draft's folder lacks only the page. The film is found by the fixed cuts of that release.
+        string copy = Path.Combine(network.Root, "copy");
+        TemporaryFolder.Copy(Path.Combine(network.Root, Draft), copy);
+        File.Move(Path.Combine(copy, "media", "film.webm"), Path.Combine(copy, "moved.webm"));
+        string updated = await HostedCommand.OutputAsync(
+            ["download", $"{Printed(Final, "collectionId")}", copy, "--update", .. ClientOptions(network, server.Gateway)]);
+        Assert.Equal(FilesOf(Final)[0].Bytes.Length, JsonElement.Parse(updated).GetProperty("downloadedBytes").GetInt64());
+        Assert.All(FilesOf(Final), file => Assert.Equal(file.Bytes, File.ReadAllBytes(Path.Combine(copy, file.Path))));
+
         await HostedCommand.OutputAsync(["site", "rollback", "demo", "--allow-shorter", .. ClientOptions(network, server.Gateway)]);
         await AssertServesAsync(site, Draft);
 
