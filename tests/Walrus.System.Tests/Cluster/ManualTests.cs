@@ -40,20 +40,14 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         await shell.RunAsync();
     }
 
-    [Theory]
-    [InlineData("use/publishing.md")]
-    [InlineData("use/builds.md")]
+    [Fact]
     [Suite(Suite.Publishing)]
-    public async Task The_commands_in_the_pages_on_collections_work(string page)
-    {
-        PageShell shell = await OpenAsync(ServerPorts.Find(), []);
-        shell.Paste($"cd {_folder.Path}\nexport XDG_DATA_HOME=$PWD\ndotnet {BesideTests("Walrus.Server.dll")} &\n{Healthy}");
-        shell.Paste($"walrus() {{ dotnet {BesideTests("walrus.dll")} \"$@\"; }}\n");
-        foreach (PageSection section in ManualPage.Read(page))
-            shell.Paste(section.Commands);
-        shell.Paste("stop\n");
-        await shell.RunAsync();
-    }
+    public Task The_commands_in_the_publishing_page_work() => RunBesideServerAsync("use/publishing.md");
+
+    [Fact]
+    [Suite(Suite.Publishing)]
+    [Needs(Tool.S3Clients)]
+    public Task The_commands_in_the_page_on_builds_and_datasets_work() => RunBesideServerAsync("use/builds.md");
 
     [Fact]
     [Suite(Suite.Backups)]
@@ -91,6 +85,17 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
     }
 
     public void Dispose() => _folder.Dispose();
+
+    private async Task RunBesideServerAsync(string page)
+    {
+        PageShell shell = await OpenAsync(ServerPorts.Find(), []);
+        shell.Paste($"cd {_folder.Path}\nexport XDG_DATA_HOME=$PWD\ndotnet {BesideTests("Walrus.Server.dll")} &\n{Healthy}");
+        shell.Paste($"walrus() {{ dotnet {BesideTests("walrus.dll")} \"$@\"; }}\n");
+        foreach (PageSection section in ManualPage.Read(page))
+            shell.Paste(section.Commands);
+        shell.Paste("stop\n");
+        await shell.RunAsync();
+    }
 
     /// <summary>Creates a shell whose servers use the test's database, ports and folders.</summary>
     private async Task<PageShell> OpenAsync(ServerPorts ports, Dictionary<string, string> places)
