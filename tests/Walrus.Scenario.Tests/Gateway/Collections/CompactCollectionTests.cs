@@ -55,12 +55,13 @@ public sealed class CompactCollectionTests
         using HttpClient http = new(busy) { BaseAddress = network.Gateway.BaseAddress };
         using WalrusClient walrus = new(http, new() { MaxAttempts = 1 });
         CollectionFile[] update = [CollectionFile.FromBytes("a", [2])];
+        PublishOptions options = new() { Previous = first.Id, Public = true };
 
-        WalrusException stopped =
-            await Assert.ThrowsAsync<WalrusException>(() => walrus.Collections.PublishAsync(update, new() { Previous = first.Id }));
+        WalrusException stopped = await Assert.ThrowsAsync<WalrusException>(() => walrus.Collections.PublishAsync(update, options));
 
         Assert.Contains("encoding is unknown", stopped.Message, StringComparison.Ordinal);
-        Assert.Equal(EncodingType.Compact, (await walrus.Collections.PublishAsync(update, Compact with { Previous = first.Id })).Encoding);
+        PublishedCollection second = await walrus.Collections.PublishAsync(update, options with { Encoding = EncodingType.Compact });
+        Assert.Equal(EncodingType.Compact, second.Encoding);
     }
 
     private static async Task KeepSiteAsync(uint epochs)
