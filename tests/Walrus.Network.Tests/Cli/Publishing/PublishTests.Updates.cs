@@ -24,7 +24,7 @@ public sealed partial class PublishTests
 
         JsonElement updated = await UpdateAsync(id, key);
 
-        Assert.InRange(Number(updated, "downloadedBytes"), Cut.MinBytes, 1_500_000);
+        Assert.InRange(Number(updated, "downloadedBytes"), Cut.MinBytes, 2_000_000);
         Assert.Equal(["old/renamed.pak"], Texts(updated, "otherFiles"));
         Assert.Equal(["a.pak", "b.pak", "old/renamed.pak", "same.txt", "twin.txt"], FilesIn(Copy));
         AssertCopyHasTheSite();

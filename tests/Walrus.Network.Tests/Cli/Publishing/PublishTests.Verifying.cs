@@ -80,7 +80,7 @@ public sealed partial class PublishTests
         CliRun run = await Task.Run(() => CliRun.Of(gateway, "collection", "verify", id));
 
         Assert.Equal(exitCode, run.ExitCode);
-        Assert.Matches("challenge +In epoch 7, .* passed the storage challenge and node-3 failed", run.Out);
+        Assert.Matches("challenge +In epoch 7, .* passed the storage challenge,? and node-3 failed", run.Out);
     }
 
     [Fact]

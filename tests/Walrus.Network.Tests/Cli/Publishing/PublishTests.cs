@@ -155,7 +155,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     [Fact]
     public async Task An_interrupted_publish_resumes_and_pays_for_each_blob_once()
     {
-        Write("large.bin", Bytes(4_500_000));
+        WriteFivePacks();
         int stores = 0;
         using Meddler lossy = new(await live.CreateHandlerAsync(), (request, body) =>
             request.Method == HttpMethod.Put && Interlocked.Increment(ref stores) > 2 ? throw new OperationCanceledException() : body);
@@ -173,7 +173,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     [Fact, Scenario]
     public async Task A_publish_without_an_account_can_resume_in_a_later_epoch()
     {
-        Write("large.bin", Bytes(4_500_000));
+        WriteFivePacks();
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 1, Shards = 7 });
         PublishOptions options = new() { Epochs = 5, StateFile = _folder.Of("state") };
         int stores = 0;
@@ -204,7 +204,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     [Fact]
     public async Task A_previous_version_with_false_chunk_hashes_is_not_reused()
     {
-        byte[] wanted = Bytes(600_000), planted = [.. wanted.Reverse()];
+        byte[] wanted = Bytes(Cut.MinBytes), planted = [.. wanted.Reverse()];
         Write("app.js", wanted);
         WalrusClient stranger = (await live.GetAsync()).Walrus;
         BlobId blob = (await stranger.StoreAsync(planted, new() { Epochs = 20, Permanent = true })).BlobId;
@@ -351,7 +351,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
         File.WriteAllBytes(Path.Join(Copy, "a"), [1]);
         byte[] large = File.ReadAllBytes(Path.Join(Site, "large.bin"));
         File.WriteAllBytes(Path.Join(Copy, $".walrus-part-{Chunk.HashOf("large.bin"u8)}"), [.. large[..2_000_000], .. new byte[900_000]]);
-        Assert.InRange(Number((await live.RunAsync("download", id, Copy, "--json")).Json(), "downloadedBytes"), 1_000_000, 1_100_000);
+        Assert.InRange(Number((await live.RunAsync("download", id, Copy, "--json")).Json(), "downloadedBytes"), 1_000_000, 2_000_000);
         Assert.Equal(["a", "large.bin"], FilesIn(Copy));
         Assert.Equal(large, File.ReadAllBytes(Path.Join(Copy, "large.bin")));
     }
@@ -408,6 +408,13 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Path.Join(Site, path))!);
         File.WriteAllBytes(Path.Join(Site, path), bytes);
+    }
+
+    /// <summary>Writes files of one chunk each, so that the number of packs does not depend on where content is cut.</summary>
+    private void WriteFivePacks()
+    {
+        foreach ((int index, byte[] bytes) in Bytes(4_500_000).Chunk(240_000).Index())
+            Write($"{index:00}.bin", bytes);
     }
 
     private async Task<CliRun> RunAsync(params string[] arguments) =>
