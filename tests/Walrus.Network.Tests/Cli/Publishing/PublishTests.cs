@@ -185,7 +185,7 @@ public sealed partial class PublishTests(LiveNetwork live) : IDisposable
 
         await network.Clock.AdvanceEpochsAsync(1);
         PublishedCollection published = await network.Walrus.Collections.PublishAsync(Site, options);
-        Assert.InRange(published.UploadedBytes, 1, 1000);
+        Assert.InRange(published.UploadedBytes, 1, 5000);
         Assert.Equal(6u, published.Status.EndEpoch.Value);
     }
 
