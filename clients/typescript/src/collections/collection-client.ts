@@ -4,11 +4,11 @@ import { type Keeping, type KeepOptions, keep, planKeeping } from '../account/ke
 import { findLifetime, type Lifetime } from '../lifetime.ts';
 import type { Network } from '../network.ts';
 import type { BlobRef, CallOptions, TrustOptions } from '../options.ts';
-import { WalrusCollection } from './collection.ts';
+import type { WalrusCollection } from './collection.ts';
 import { type CollectionFiles, inputsOf } from './files.ts';
 import type { PublishedCollection } from './publish.ts';
 import type { PublishOptions } from './publish-options.ts';
-import { findBlobsOf, getBlobsOf, ManifestReader } from './reader.ts';
+import { findBlobsOf, getBlobsOf, readRoot } from './read-root.ts';
 
 /** Publishes files under one id, and reads, extends, keeps and deletes them. The last three need an account. */
 export class WalrusCollectionClient {
@@ -19,18 +19,21 @@ export class WalrusCollectionClient {
     this.#network = network;
   }
 
-  /** Stores files of any number and size. Repeating an interrupted call pays for nothing twice. */
+  /**
+   * Stores files of any number and size. Repeating an interrupted call pays for nothing twice.
+   * If the client has the option `encryption`, the collection is private: its names and its content are encrypted.
+   */
   async publish(files: CollectionFiles, options: PublishOptions = {}): Promise<PublishedCollection> {
-    if (this.#network.options.encryption)
-      throw new TypeError('Collections are not encrypted. Publish with a client that has no encryption.');
     const inputs = inputsOf(files);
     const { publish } = await import('./publish.ts');
     return publish(this.#network, inputs, options);
   }
 
-  /** Fetches a collection's root, and checks it against the id unless the gateway is trusted. */
+  /** Fetches a collection's root, and checks it against the id unless the gateway is trusted. Only this call needs a private one's key. */
   async open(collectionId: string, options: CallOptions & TrustOptions = {}): Promise<WalrusCollection> {
-    return new WalrusCollection(await ManifestReader.open(this.#network, collectionId, this.#network.trusts(options), options.signal));
+    const reading = readRoot(this.#network, collectionId, this.#network.trusts(options), options.signal);
+    const [root, { openCollection }] = await Promise.all([reading, import('./collection.ts')]);
+    return openCollection(this.#network, collectionId, root);
   }
 
   /**
