@@ -9,9 +9,21 @@ namespace Walrus.Storage.Journals;
 internal sealed class MemoryLedgerJournal : ILedgerJournal
 {
     private readonly Lock _gate = new();
-    private readonly List<ReadOnlyMemory<byte>> _records = [];
     private readonly AppendSignal _appended = new();
+
+    // Record 0, and then the records from the first position on.
+    private readonly List<ReadOnlyMemory<byte>> _records = [];
+    private List<ReadOnlyMemory<byte>> _beginning = [];
+    private long _first = ILedgerJournal.Whole;
+    private long _bytes;
     private bool _acquired;
+
+    /// <inheritdoc/>
+    public bool CanPrune => true;
+
+    private long Dropped => _first - ILedgerJournal.Whole;
+
+    private long Head => _records.Count + Dropped;
 
     /// <inheritdoc/>
     public ValueTask<long> AcquireWriterAsync(CancellationToken cancellationToken = default)
@@ -20,7 +32,7 @@ internal sealed class MemoryLedgerJournal : ILedgerJournal
         lock (_gate)
         {
             _acquired = true;
-            return ValueTask.FromResult<long>(_records.Count);
+            return ValueTask.FromResult(Head);
         }
     }
 
@@ -35,11 +47,11 @@ internal sealed class MemoryLedgerJournal : ILedgerJournal
         {
             if (!_acquired)
                 throw new InvalidOperationException("Acquire the writer before the first append.");
-            if (expectedPosition != _records.Count)
-                throw new JournalConflictException(expectedPosition, _records.Count);
+            if (expectedPosition != Head)
+                throw new JournalConflictException(expectedPosition, Head);
             foreach (ReadOnlyMemory<byte> record in records)
-                _records.Add(record.ToArray());
-            head = _records.Count;
+                Add(record);
+            head = Head;
         }
         _appended.Set();
         return ValueTask.FromResult(head);
@@ -56,7 +68,7 @@ internal sealed class MemoryLedgerJournal : ILedgerJournal
             cancellationToken.ThrowIfCancellationRequested();
             ReadOnlyMemory<byte> record;
             lock (_gate)
-                record = _records[(int)position];
+                record = At(position);
             yield return new JournalRecord(position, record);
         }
     }
@@ -65,7 +77,7 @@ internal sealed class MemoryLedgerJournal : ILedgerJournal
     public ValueTask<long> GetHeadAsync(CancellationToken cancellationToken = default)
     {
         lock (_gate)
-            return ValueTask.FromResult<long>(_records.Count);
+            return ValueTask.FromResult(Head);
     }
 
     /// <inheritdoc/>
@@ -85,4 +97,60 @@ internal sealed class MemoryLedgerJournal : ILedgerJournal
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    /// <inheritdoc/>
+    public ValueTask<long> GetFirstAsync(CancellationToken cancellationToken = default)
+    {
+        lock (_gate)
+            return ValueTask.FromResult(_first);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<long?> MeasureAsync(CancellationToken cancellationToken = default)
+    {
+        lock (_gate)
+            return ValueTask.FromResult<long?>(_bytes);
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync(
+        long first, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        List<ReadOnlyMemory<byte>> frames;
+        lock (_gate)
+            frames = first == _first ? _beginning : throw new JournalPrunedException(first, _first);
+        await foreach (ReadOnlyMemory<byte> frame in frames.ToAsyncEnumerable().WithCancellation(cancellationToken))
+            yield return frame;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask BeginAtAsync(
+        JournalRecord first, IAsyncEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken = default)
+    {
+        await this.RequireMayBeginAtAsync(first, cancellationToken);
+        List<ReadOnlyMemory<byte>> beginning =
+            await frames.Select(static frame => (ReadOnlyMemory<byte>)frame.ToArray()).ToListAsync(cancellationToken);
+        lock (_gate)
+        {
+            if (first.Position < _first)
+                throw new JournalPrunedException(first.Position, _first);
+            int count = (int)(Math.Min(first.Position, Head) - _first);
+            _bytes -= _records.GetRange(1, count).Sum(static record => (long)record.Length);
+            _records.RemoveRange(1, count);
+            (_first, _beginning) = (first.Position, beginning);
+            if (_records.Count == 1)
+                Add(first.Bytes);
+        }
+        _appended.Set();
+    }
+
+    private void Add(ReadOnlyMemory<byte> record)
+    {
+        _records.Add(record.ToArray());
+        _bytes += record.Length;
+    }
+
+    private ReadOnlyMemory<byte> At(long position) => position == 0 ? _records[0]
+        : position >= _first ? _records[(int)(position - Dropped)]
+        : throw new JournalPrunedException(position, _first);
 }
