@@ -24,7 +24,7 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
     {
         bool withLedger = parts.HasFlag(BackupParts.Ledger);
         _copies = parts == BackupParts.Keys ? [] : await StoredCopy.FindAllAsync(Options, Progress.Warn, cancellationToken);
-        List<StoredCopy> newer = !withLedger || _copies is [] ? [] : await StoredCopy.ListOutsideAsync(ReadRecords(), _copies);
+        List<StoredCopy> newer = !withLedger || _copies is [] ? [] : await StoredCopy.ListOutsideAsync(ReadJournal().Records, _copies);
 
         if (newer is [var longest, ..] && !Request.DiscardsNewer && !await IsGivenUpAsync(longest, cancellationToken))
         {
@@ -52,7 +52,7 @@ internal sealed class ArchiveRestore(RestoreRequest request, BackupArchive archi
         };
     }
 
-    protected override IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords() => archive.ReadLedger().ToAsyncEnumerable();
+    protected override KeptJournal ReadJournal() => ArchivedJournal.Read(archive);
 
     protected override SavedState ReadState() => ArchivedState.Read(archive);
 

@@ -16,23 +16,21 @@ namespace Walrus.Hosting.Backups;
 internal sealed class ArchivedState(string data, BackupArchive.Writer archive, ProgressLog progress)
 {
     private const string HandoversEntry = "handovers";
-    private const int EndOfFrames = -1;
 
     /// <summary>Reads the snapshot and the hand-overs from an archive. Archives from releases before 1.4 contain neither.</summary>
     public static SavedState Read(BackupArchive source)
     {
         SavedLedger ledger = source.Manifest.Ledger!;
         return new SavedState(
-            ledger.Snapshot is { } position ? ReadFrames(source, position) : null,
+            ledger.Snapshot is { } position ? ArchivedJournal.ReadFrames(source, SnapshotEntry(position)) : null,
             ledger.Handovers is { } count ? [.. ReadHandovers(source, count)] : []);
     }
 
     /// <summary>
     /// Adds the ledger's snapshot and its committee hand-overs to the archive. Returns <c>ledger</c>, updated to list them.
     /// </summary>
-    public async Task<SavedLedger> AddAsync(SavedLedger ledger, LedgerStore store, CancellationToken cancellationToken)
+    public async Task<SavedLedger> AddAsync(SavedLedger ledger, ILedgerJournal journal, CancellationToken cancellationToken)
     {
-        await using ILedgerJournal journal = store.OpenJournal();
         IEnumerable<SavedSnapshot> snapshots = await new SnapshotFolders(data).ListAsync(cancellationToken);
         foreach (SavedSnapshot snapshot in snapshots.DistinctBy(static saved => saved.Position))
         {
@@ -46,13 +44,6 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
     }
 
     private static string SnapshotEntry(long position) => $"snapshots/{position}";
-
-    private static IEnumerable<ReadOnlyMemory<byte>> ReadFrames(BackupArchive source, long position)
-    {
-        using BinaryReader reader = new(source.Open(SnapshotEntry(position)));
-        while (reader.ReadInt32() is not EndOfFrames and var length)
-            yield return reader.ReadBytes(length);
-    }
 
     private static IEnumerable<SavedHandover> ReadHandovers(BackupArchive source, int count)
     {
@@ -72,7 +63,8 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
             {
                 if (!await SnapshotFolders.MatchesAsync(await snapshot.ReadHeaderAsync(cancellationToken), journal, cancellationToken))
                     return false;
-                await WriteFramesAsync(snapshot, entry, cancellationToken);
+                IAsyncEnumerable<ReadOnlyMemory<byte>> frames = snapshot.Folder.ReadAsync(snapshot.Position, cancellationToken);
+                await ArchivedJournal.WriteFramesAsync(frames, entry, progress, cancellationToken);
                 return true;
             }
             catch (Exception ex) when (ex is ProtocolException or StorageException or FileNotFoundException)
@@ -81,19 +73,6 @@ internal sealed class ArchivedState(string data, BackupArchive.Writer archive, P
                 return false;
             }
         });
-
-    private async Task WriteFramesAsync(SavedSnapshot snapshot, Stream entry, CancellationToken cancellationToken)
-    {
-        await using BinaryWriter writer = new(entry, Encoding.UTF8, leaveOpen: true);
-        await foreach (ReadOnlyMemory<byte> frame in snapshot.Folder.ReadAsync(snapshot.Position, cancellationToken))
-        {
-            progress.Report($"Saving the ledger's snapshot", cancellationToken);
-            writer.Write(frame.Length);
-            writer.Write(frame.Span);
-        }
-
-        writer.Write(EndOfFrames);
-    }
 
     private async Task<int> WriteHandoversAsync(Stream entry, CancellationToken cancellationToken)
     {

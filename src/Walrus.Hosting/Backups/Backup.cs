@@ -7,7 +7,6 @@ using Walrus.Hosting.Parts;
 using Walrus.Hosting.Start;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Founding;
-using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
 using Walrus.Runtime.Replication;
 using Walrus.S3.Catalog;
@@ -106,11 +105,7 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
             UsedBlob = UsedBlob,
         };
         CatalogExport? names = await SaveNamesAsync(target, network, cancellationToken);
-        SavedLedger? ledger = store is null || SkipsLedger
-            ? null
-            : await archive.AddAsync(BackupArchive.Ledger, content => SaveLedgerAsync(store, content, cancellationToken));
-        if (ledger is not null && options.DataFolder is { } data)
-            ledger = await new ArchivedState(data, archive, progress).AddAsync(ledger, store!, cancellationToken);
+        SavedLedger? ledger = store is null || SkipsLedger ? null : await SaveLedgerAsync(store, archive, cancellationToken);
         await archive.AddAsync(BackupArchive.Genesis, BcsFormat.ToBytes(genesis));
         KeyFiles keys = await SaveKeysAsync(archive);
         if (options.ClusterSecret is { } secret)
@@ -131,7 +126,9 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         }
 
         progress.Report($"Writing the archive to disk", cancellationToken);
-        int format = saved?.LastHold is not null ? BackupArchive.FormatWithHolds : BackupArchive.Format;
+        int format = ledger?.Beginning is not null ? BackupArchive.FormatWithBeginning
+            : saved?.LastHold is not null ? BackupArchive.FormatWithHolds
+            : BackupArchive.Format;
         BackupManifest manifest = new(format, taken, network, keys.Count, options.ClusterSecret is not null, ledger, saved);
         manifest = manifest with { Mode = ServerMode.Find(options.Data), NoKeysOnDisks = options.Data?.NoKeysOnDisks.IsSet == true };
         await archive.FinishAsync(manifest with { IsAutomatic = IsAutomatic });
@@ -184,28 +181,13 @@ internal sealed class Backup(ServerOptions options, TimeProvider time, ProgressL
         };
     }
 
-    /// <summary>Writes each record with a length prefix. The journal verifies its checksums as it reads.</summary>
-    private async Task<SavedLedger> SaveLedgerAsync(LedgerStore store, Stream content, CancellationToken cancellationToken)
+    private async Task<SavedLedger> SaveLedgerAsync(LedgerStore store, BackupArchive.Writer archive, CancellationToken cancellationToken)
     {
         await using ILedgerJournal journal = store.OpenJournal();
-        await using BinaryWriter writer = new(content, System.Text.Encoding.UTF8, leaveOpen: true);
-        long records = 0;
-        await foreach (JournalRecord record in journal.ReadAsync(0, cancellationToken))
-        {
-            writer.Write(record.Bytes.Length);
-            writer.Write(record.Bytes.Span);
-            records++;
-            progress.Report($"Saved {records:N0} records of the ledger", cancellationToken);
-        }
-
-        for (long position = records - 1; position > 0; position--)
-        {
-            JournalRecord record = (await journal.FindAsync(position, cancellationToken))!.Value;
-            if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended { Block.Header: var last })
-                return new SavedLedger(records, last.Height, last.Epoch.Value);
-        }
-
-        return new SavedLedger(records, Block: 0, Epoch: 0);
+        SavedLedger ledger = await new ArchivedJournal(journal, archive, progress).AddAsync(cancellationToken);
+        return options.DataFolder is { } data
+            ? await new ArchivedState(data, archive, progress).AddAsync(ledger, journal, cancellationToken)
+            : ledger;
     }
 
     private async Task<KeyFiles> SaveKeysAsync(BackupArchive.Writer archive)

@@ -28,8 +28,16 @@ internal sealed record BackupManifest(
     public bool NoKeysOnDisks { get; init; }
 }
 
+/// <summary>The position and the height of the first block of a pruned journal. A signed snapshot replaces the earlier blocks.</summary>
+internal sealed record SavedBeginning(long Position, ulong Block);
+
+/// <summary>Describes the saved journal. <c>Records</c> is the position at which it ends, and so includes any dropped records.</summary>
 internal sealed record SavedLedger(long Records, ulong Block, uint Epoch)
 {
+    /// <summary>Where the journal begins, or null if it is whole.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SavedBeginning? Beginning { get; init; }
+
     /// <summary>The number of journal records that the saved snapshot covers, or null if there is no snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Snapshot { get; init; }
@@ -62,8 +70,8 @@ internal sealed record SavedHold(long Id, DateTimeOffset Ends, long Files);
 /// </summary>
 internal sealed class BackupArchive : IDisposable
 {
-    /// <summary>Release 1.1 cannot load holds, so an archive with holds uses a format number that 1.1 rejects.</summary>
-    public const int Format = 1, FormatWithHolds = 2;
+    /// <summary>Release 1.1 cannot load holds, and 1.6 no pruned journal. Such archives have format numbers that these reject.</summary>
+    public const int Format = 1, FormatWithHolds = 2, FormatWithBeginning = 3;
 
     public const string KeyPrefix = "keys/", Genesis = "genesis.bin", Cluster = "cluster", Secret = "cluster-secret", Ledger = "ledger";
     public const string Names = "s3/names", PendingFiles = "s3/pending-files", PackedFiles = "s3/packed-files", HeldFiles = "s3/held-files";
@@ -124,13 +132,6 @@ internal sealed class BackupArchive : IDisposable
         return bytes.ToArray();
     }
 
-    public IEnumerable<ReadOnlyMemory<byte>> ReadLedger()
-    {
-        using BinaryReader reader = new(Open(Ledger));
-        for (long position = 0; position < Manifest.Ledger!.Records; position++)
-            yield return reader.ReadBytes(reader.ReadInt32());
-    }
-
     /// <summary>Returns the text of the cluster's secret. Only a cluster's archive in a target has it.</summary>
     public string? FindClusterSecret() => _zip.GetEntry(Secret) is null ? null : Encoding.UTF8.GetString(Read(Secret));
 
@@ -164,9 +165,9 @@ internal sealed class BackupArchive : IDisposable
         await using Stream content = await Find(zip, ManifestName).OpenAsync(cancellationToken);
         return await JsonSerializer.DeserializeAsync<BackupManifest>(content, Json, cancellationToken) switch
         {
-            { Format: Format or FormatWithHolds, Network: not null } manifest => manifest,
-            { Format: > FormatWithHolds and int newer } => throw new BackupException(
-                $"The backup has format {newer}, but this release reads only up to {FormatWithHolds}. Use the newer release."),
+            { Format: >= Format and <= FormatWithBeginning, Network: not null } manifest => manifest,
+            { Format: > FormatWithBeginning and int newer } => throw new BackupException(
+                $"The backup has format {newer}, but this release reads only up to {FormatWithBeginning}. Use the newer release."),
             _ => throw new InvalidDataException($"{ManifestName} is incomplete."),
         };
     }
@@ -210,17 +211,23 @@ internal sealed class BackupArchive : IDisposable
 
         public async Task<T> AddAsync<T>(string name, Func<Stream, Task<T>> write)
         {
-            CompressionLevel level = name is Ledger or HeldFiles ? CompressionLevel.Fastest : CompressionLevel.NoCompression;
-            ZipArchiveEntry entry = _zip.CreateEntry(name, level);
+            bool isCompressed = name == HeldFiles || name.StartsWith(Ledger, StringComparison.Ordinal);
+            ZipArchiveEntry entry = _zip.CreateEntry(name, isCompressed ? CompressionLevel.Fastest : CompressionLevel.NoCompression);
 
             // Restrict the entry's permissions, so that only the owner can read an extracted key.
             entry.ExternalAttributes = (int)OwnerOnly << 16;
             using SHA256 hash = SHA256.Create();
-            T result;
-            await using (BufferedStream content = new(new CryptoStream(await entry.OpenAsync(), hash, CryptoStreamMode.Write), BufferBytes))
-                result = await write(content);
-            _checksums.Append(ChecksumLine(hash.Hash!, name)).Append('\n');
-            return result;
+            BufferedStream content = new(new CryptoStream(await entry.OpenAsync(), hash, CryptoStreamMode.Write), BufferBytes);
+            try
+            {
+                return await write(content);
+            }
+            finally
+            {
+                // An incomplete entry needs its checksum too, because the caller may go on without it.
+                await content.DisposeAsync();
+                _checksums.Append(ChecksumLine(hash.Hash!, name)).Append('\n');
+            }
         }
 
         public Task AddAsync(string name, byte[] bytes) => AddAsync(name, async content =>

@@ -100,6 +100,9 @@ internal sealed partial class BackupCommands
         Print(parsed, summary,
         [
             ("backup", $"{summary.Backup}"),
+            .. restore.Archive?.Backup.Ledger is { Beginning: not null } ledger
+                ? [("ledger", Describe(ledger)!)]
+                : Array.Empty<(string, string)>(),
             ("blobs", $"{HumanText.Number(summary.Blobs)} restored"),
             .. summary.Deleted.Select(static blob => ("absent", $"{blob}, which was deleted or blocked while the backup ran")),
             .. summary.Lost.Select(static blob => ("lost", $"{blob}")),

@@ -362,7 +362,12 @@ internal sealed partial class BackupCommands(TextWriter output, TextWriter error
         ("ledger", result.Ledger is null ? "unchanged" : $"{Describe(result.Backup.Ledger)}, in {result.Ledger}"),
     ];
 
-    private static string? Describe(SavedLedger? ledger) => ledger is null ? null : $"up to block {ledger.Block}, epoch {ledger.Epoch}";
+    private static string? Describe(SavedLedger? ledger) => ledger switch
+    {
+        null => null,
+        { Beginning: { } first } => $"from the signed snapshot at block {first.Block} up to block {ledger.Block}, epoch {ledger.Epoch}",
+        _ => $"up to block {ledger.Block}, epoch {ledger.Epoch}",
+    };
 
     private static string Describe(SavedNames names) => $"buckets: {names.Buckets:N0}, objects: {names.Objects:N0}";
 

@@ -68,8 +68,6 @@ internal sealed record RestoreContents(BackupManifest Manifest, BackupParts Part
 /// </summary>
 internal abstract class Restore(RestoreRequest request, RestoreContents contents)
 {
-    private const int RecordsPerAppend = 2000, BytesPerAppend = 2 << 20;
-
     private readonly LedgerStore? _store = LedgerStore.Of(request.Options);
     private readonly List<string> _setAside = [];
     private readonly Takeover _takeover = new(request.Options);
@@ -150,7 +148,7 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     /// <summary>Describes the source, and what the restore will do to S3's objects.</summary>
     protected abstract Task<RestorePlan> PlanAsync(BackupParts parts, CatalogBackup? catalog, CancellationToken cancellationToken);
 
-    protected abstract IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords();
+    protected abstract KeptJournal ReadJournal();
 
     protected abstract SavedState ReadState();
 
@@ -221,6 +219,8 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
             throw Refuse("There is no place for the keys. Name a folder with --data or --keys.");
         if (parts.HasFlag(BackupParts.Ledger) && _store is null)
             throw Refuse("There is no place for the ledger. Use --journal local, postgres or azure, without --ledger.");
+        if (parts.HasFlag(BackupParts.Ledger) && Manifest.Ledger?.Beginning is not null && Options.Journal == StorageKind.Azure)
+            throw Refuse("The ledger begins at a signed snapshot, which a journal in Azure cannot hold. Use --journal local or postgres.");
         if (parts.HasFlag(BackupParts.Names) && catalog is null)
             throw Refuse($"There is no place for S3's names. Set ConnectionStrings__{ServerOptions.S3Name}, or add --roles gateway,s3.");
         if (parts.HasFlag(BackupParts.Names) && Manifest.Names?.Version > CatalogSchema.Version)
@@ -427,17 +427,9 @@ internal abstract class Restore(RestoreRequest request, RestoreContents contents
     private async Task AppendRecordsAsync(ILedgerJournal journal, CancellationToken cancellationToken)
     {
         await journal.AcquireWriterAsync(cancellationToken);
-        (long head, long bytes, long records) = (0, 0, Manifest.Ledger!.Records);
-        List<ReadOnlyMemory<byte>> batch = [];
-        await foreach (ReadOnlyMemory<byte> record in ReadRecords())
-        {
-            batch.Add(record);
-            bytes += record.Length;
-            if (bytes < BytesPerAppend && batch.Count < Math.Min(RecordsPerAppend, records - head))
-                continue;
-            head = await journal.AppendAsync(head, batch, cancellationToken);
-            (batch, bytes) = ([], 0);
-            Progress.Report($"Restored {head:N0} of {records:N0} records of the ledger", cancellationToken);
-        }
+        await ReadJournal().AppendToAsync(journal, Report, cancellationToken);
+
+        void Report(long head) =>
+            Progress.Report($"Restored {head:N0} of {Manifest.Ledger!.Records:N0} records of the ledger", cancellationToken);
     }
 }

@@ -14,7 +14,8 @@ using Walrus.Storage.Journals;
 namespace Walrus.Hosting.Recovery;
 
 /// <summary>Rebuilds a data folder, or a cluster's ledger, from the recovery copies on the disks.</summary>
-internal sealed class DiskRestore(RestoreRequest request, RestoreContents contents, SelectedCopies copies, BackupArchive? archive)
+internal sealed class DiskRestore(
+    RestoreRequest request, RestoreContents contents, SelectedCopies copies, KeptJournal copied, BackupArchive? archive)
     : Restore(request, contents)
 {
     private const string BucketsKey = "buckets.key";
@@ -33,12 +34,16 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         string network = found[0].Mark.Head.Network.ToString();
         KeyFiles keys = await RecoveredKeys.FindAsync(options, network, archive, request.Progress);
         SelectedCopies copies = await new CopySelection(found, request.Progress, cancellationToken).RunAsync();
-        await RecoveredKeys.ChooseAsync(keys, copies.Ledger, request.Progress, cancellationToken);
+        KeptJournal copied = await CopiedJournal.ReadAsync(copies.Ledger, cancellationToken);
+        await RecoveredKeys.ChooseAsync(keys, copied, request.Progress, cancellationToken);
 
         CopyMark mark = copies.Ledger.Mark;
-        ReadOnlyMemory<byte> first = await copies.Ledger.ReadJournalAsync().FirstAsync(cancellationToken);
-        var founding = (JournalEntry.Founding)BcsFormat.FromBytes<JournalEntry>(first.Span);
-        SavedLedger ledger = new(mark.Position, mark.Head.Height, mark.Head.Epoch.Value);
+        JournalRecord[] start = await copied.Records.Take(2).ToArrayAsync(cancellationToken);
+        var founding = (JournalEntry.Founding)BcsFormat.FromBytes<JournalEntry>(start[0].Bytes.Span);
+        SavedLedger ledger = new(mark.Position, mark.Head.Height, mark.Head.Epoch.Value)
+        {
+            Beginning = copied.First == ILedgerJournal.Whole ? null : new(copied.First, BlockOutline.Of(start[1].Bytes)!.Header.Height),
+        };
         BackupManifest manifest = new(BackupArchive.Format, mark.Time, network, keys.Count, mark.Founding is not null, ledger, Names: null);
         BackupParts parts = BackupParts.Keys | BackupParts.Ledger | (options.IsCluster ? 0 : BackupParts.Names);
         manifest = manifest with { Mode = mark.Mode, NoKeysOnDisks = mark.NoKeysOnDisks };
@@ -46,10 +51,13 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
 
         bool wasInterrupted = LedgerStore.Of(options) is { } store && await store.IsRestoreUnfinishedAsync(cancellationToken);
         request = request with { Options = options, Replaces = request.Replaces || wasInterrupted };
-        return new DiskRestore(request, contents, copies, archive) { HasDamagedLog = found.Exists(static copy => copy.HasDamagedLog) };
+        return new DiskRestore(request, contents, copies, copied, archive)
+        {
+            HasDamagedLog = found.Exists(static copy => copy.HasDamagedLog),
+        };
     }
 
-    protected override IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRecords() => copies.Ledger.ReadJournalAsync();
+    protected override KeptJournal ReadJournal() => copied;
 
     protected override SavedState ReadState() => copies.State;
 
@@ -169,7 +177,7 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
 
         if (LedgerStore.Of(Options) is { } store && await HasLaterTransactionsAsync(store, cancellationToken))
             throw Refuse($"The ledger in {store.Place} has transactions that the copies lack. {advice}");
-        if (archive?.Manifest.Ledger is not null && archive.ReadLedger().Where((_, position) => position >= Mark.Position).Any(Changes))
+        if (archive?.Manifest.Ledger is not null && await HasLaterTransactionsAsync(ArchivedJournal.Read(archive).Records, cancellationToken))
             throw Refuse($"The backup is newer than the copies. To restore it, use --take-over instead of --from-disks. {advice}");
 
         // A recent copy can be one epoch behind the nodes, if that epoch had only just begun. A larger gap means that the copy is outdated.
@@ -184,8 +192,8 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
         await using ILedgerJournal journal = store.OpenJournal();
         try
         {
-            return await journal.ReadAsync(Mark.Position, cancellationToken)
-                .AnyAsync(static record => Changes(record.Bytes), cancellationToken);
+            long from = Math.Max(Mark.Position, await journal.GetFirstAsync(cancellationToken));
+            return await HasLaterTransactionsAsync(journal.ReadAsync(from, cancellationToken), cancellationToken);
         }
         catch (StorageException ex) when (ex is JournalCorruptedException or StorageFormatException)
         {
@@ -193,6 +201,10 @@ internal sealed class DiskRestore(RestoreRequest request, RestoreContents conten
             return false;
         }
     }
+
+    // Dropped records need not be read, because the first block of a pruned journal has the transaction that changed the epoch.
+    private ValueTask<bool> HasLaterTransactionsAsync(IAsyncEnumerable<JournalRecord> records, CancellationToken cancellationToken) =>
+        records.AnyAsync(record => record.Position >= Mark.Position && Changes(record.Bytes), cancellationToken);
 
     private async Task WarnOfLaterBlocksAsync(CancellationToken cancellationToken)
     {

@@ -4,7 +4,9 @@ using Walrus.Hosting.Backups;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Recovery.Keys;
+using Walrus.Hosting.Stores;
 using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery;
 
@@ -36,7 +38,7 @@ internal static class RecoveredKeys
     /// If the copies of a key file differ, chooses the key that was used most recently on the ledger. The files alone cannot show which
     /// copy is damaged, because a key with a flipped bit still looks valid.
     /// </summary>
-    public static async Task ChooseAsync(KeyFiles keys, StoredCopy ledger, ProgressLog progress, CancellationToken cancellationToken)
+    public static async Task ChooseAsync(KeyFiles keys, KeptJournal ledger, ProgressLog progress, CancellationToken cancellationToken)
     {
         Candidate[] candidates =
         [
@@ -49,22 +51,31 @@ internal static class RecoveredKeys
         if (candidates is [])
             return;
 
-        long position = 0;
-        await foreach (ReadOnlyMemory<byte> record in ledger.ReadJournalAsync())
-        {
-            position++;
-            progress.Report($"Compared the keys with {position:N0} of {ledger.Mark.Position:N0} records", cancellationToken);
-            foreach (Candidate candidate in candidates.Where(candidate => candidate.IsIn(record)))
-                candidate.LastUse = position;
-        }
-
+        await FindUsesAsync(candidates, ledger, progress, cancellationToken);
+        string place = ledger.First == ILedgerJournal.Whole ? "the ledger" : "the ledger, from its signed snapshot on,";
         foreach (IGrouping<string, Candidate> file in candidates.GroupBy(static candidate => candidate.Name))
         {
             Candidate chosen = file.MaxBy(static candidate => candidate.LastUse)!;
             keys.Prefer(file.Key, chosen.Content);
-            string choice = chosen.LastUse > 0 ? "the one that the ledger has used last" : "the newest one";
+            bool isDecided = file.Count(candidate => candidate.LastUse == chosen.LastUse) == 1;
+            string choice = isDecided ? $"the one that {place} has used last" : "the newest one";
             string others = file.Key + KeyFiles.ReplacedSuffix;
             progress.Warn($"{file.Key} has had several contents. It gets {choice}, and the files {others}* have the others.");
+        }
+    }
+
+    /// <summary>A key in the state of the signed snapshot counts as used by the first block that is kept.</summary>
+    private static async Task FindUsesAsync(
+        Candidate[] candidates, KeptJournal ledger, ProgressLog progress, CancellationToken cancellationToken)
+    {
+        IAsyncEnumerable<JournalRecord> state =
+            ledger.Beginning.Part(BeginningPart.Snapshot).Select(frame => new JournalRecord(ledger.First, frame));
+        long count = 0;
+        await foreach (JournalRecord record in state.Concat(ledger.Records).WithCancellation(cancellationToken))
+        {
+            progress.Report($"Compared the keys with {++count:N0} records of the ledger", cancellationToken);
+            foreach (Candidate candidate in candidates.Where(candidate => candidate.IsIn(record.Bytes)))
+                candidate.LastUse = Math.Max(candidate.LastUse, record.Position + 1);
         }
     }
 

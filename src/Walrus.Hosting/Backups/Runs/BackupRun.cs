@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Walrus.Client.Buffers;
 using Walrus.Client.S3;
 using Walrus.Client.Text;
@@ -10,7 +11,12 @@ using Walrus.Hosting.Stores;
 namespace Walrus.Hosting.Backups.Runs;
 
 /// <summary>What a run has sent, and up to a thousand of the objects that its backup lacks.</summary>
-internal sealed record RunResult(StoredBackup Backup, long CopiedBlobs, long CopiedBytes, long ArchiveBytes, S3FindingBody[] LostObjects);
+internal sealed record RunResult(StoredBackup Backup, long CopiedBlobs, long CopiedBytes, long ArchiveBytes, S3FindingBody[] LostObjects)
+{
+    /// <summary>The block of the signed snapshot at which the archive's ledger begins, or null if it has every block.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ulong? FirstBlock { get; init; }
+}
 
 /// <summary>
 /// Adds one backup to a target. Under its hold, it takes the archive and lists the certified blobs. It stores that list first, so that no
@@ -34,7 +40,7 @@ internal sealed class BackupRun(
         await target.CheckHeadersAsync(mayAdd: true, progress, cancellationToken);
         using BlobIndex index = new(target);
         await using FileStream archive = TemporaryFile.Create(target.ScratchFolder);
-        await TakeArchiveAsync(archive, index, cancellationToken);
+        SavedLedger ledger = await TakeArchiveAsync(archive, index, cancellationToken);
         await ListCertifiedAsync(index, cancellationToken);
         long number = await AddListAsync(index, cancellationToken);
 
@@ -47,7 +53,10 @@ internal sealed class BackupRun(
         StoredBackup backup = await FinishAsync(number, index, archive, cancellationToken);
         if (backup.IsComplete)
             await RecordAsync(backup, keys, cancellationToken);
-        return new RunResult(backup, copier.CopiedBlobs, copier.CopiedBytes, archive.Length, await NameLostAsync(index, cancellationToken));
+        return new RunResult(backup, copier.CopiedBlobs, copier.CopiedBytes, archive.Length, await NameLostAsync(index, cancellationToken))
+        {
+            FirstBlock = ledger.Beginning?.Block,
+        };
     }
 
     /// <summary>Each host of a cluster without a secret has only its own keys, and the others cannot be made again.</summary>
@@ -70,11 +79,11 @@ internal sealed class BackupRun(
         }
     }
 
-    private async Task TakeArchiveAsync(FileStream archive, BlobIndex index, CancellationToken cancellationToken)
+    private async Task<SavedLedger> TakeArchiveAsync(FileStream archive, BlobIndex index, CancellationToken cancellationToken)
     {
         Backup backup = new(options, time, progress) { UsedBlob = index.AddUsed, ClusterSecret = ClusterSecret };
         BackupResult result = await backup.WriteAsync(archive, cancellationToken);
-        if (result.Manifest is not { Ledger: not null, Names: not null } || result.Manifest.Network != target.Network)
+        if (result.Manifest is not { Ledger: { } ledger, Names: not null } || result.Manifest.Network != target.Network)
         {
             throw new BackupException(
                 "This command finds another ledger or other names than the running server has. Give it the server's options and "
@@ -82,6 +91,7 @@ internal sealed class BackupRun(
         }
 
         await hold.RenewAsync(result.LastRow, cancellationToken);
+        return ledger;
     }
 
     /// <summary>The ledger has moved on since the archive. A blob that has ended meanwhile was not held, so no name needs it.</summary>

@@ -15,6 +15,7 @@ internal sealed class TargetReports(TextWriter output, TextWriter error, bool is
         [
             $"backup       {backup.Number} in {place}, of {HumanText.Time(backup.Taken)}",
             $"contents     {Describe(backup.Blobs, backup.Bytes)}",
+            .. run.FirstBlock is { } first ? [$"ledger       from the signed snapshot at block {first}"] : Array.Empty<string>(),
             $"sent         {Describe(run.CopiedBlobs, run.CopiedBytes)}, and the archive, {HumanText.Size(run.ArchiveBytes)}",
             $"state        {DescribeState(backup)}",
         ]);
