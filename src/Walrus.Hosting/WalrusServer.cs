@@ -7,6 +7,7 @@ using Walrus.Core.Platforms;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Backups.Restoring;
 using Walrus.Hosting.Cloud;
+using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Health;
@@ -294,6 +295,7 @@ internal static class WalrusServer
         builder.AddWalrus(process.Parts);
         RestoreWatch.AddTo(builder.Services, options);
         DatabaseWatch.AddIfInCluster(builder.Services, options, process.Parts);
+        ProcessBookmarks.AddIfShared(builder.Services, options);
         builder.Services.AddIncidentMessages(options);
         ConversionOffer.AddIfDefaultIsBalanced(builder.Services, options);
     }

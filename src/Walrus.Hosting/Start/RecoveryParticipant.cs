@@ -3,10 +3,13 @@ using Walrus.Core.Bcs;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
+using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Founding;
+using Walrus.Runtime.Replication.History;
 using Walrus.S3.Catalog;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
@@ -40,8 +43,6 @@ internal sealed record ParticipantState(bool IsRunning, string? Loss)
 /// </summary>
 internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard board)
 {
-    private const int RecordsPerAppend = 2000, BytesPerAppend = 2 << 20;
-
     // A gateway that has made no commit for this long is taken to be retired.
     private static readonly TimeSpan GatewayMemory = TimeSpan.FromDays(7);
 
@@ -49,7 +50,14 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
     private string? _answered;
 
     /// <summary>Records on a disk or in memory, which can be read from a position on.</summary>
-    private sealed record Source(HeldRecords Held, Func<long, IAsyncEnumerable<ReadOnlyMemory<byte>>> Read);
+    private sealed record Source(HeldRecords Held, Func<long, IAsyncEnumerable<ReadOnlyMemory<byte>>> Read)
+    {
+        /// <summary>The frames with which a pruned copy begins.</summary>
+        public IAsyncEnumerable<ReadOnlyMemory<byte>> Beginning { get; init; } = AsyncEnumerable.Empty<ReadOnlyMemory<byte>>();
+
+        public IAsyncEnumerable<JournalRecord> ReadRecords(long from) =>
+            Read(from).Select((bytes, index) => new JournalRecord(from + index, bytes));
+    }
 
     /// <summary>Returns whether a call is new, and comes from a holder of the cluster's secret.</summary>
     public bool IsDue(HostCall call) => call.Id != _answered && call.Proof == HostCall.Prove(call.Id, options.ClusterSecret);
@@ -57,7 +65,8 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
     public async Task AnswerAsync(HostCall call, ParticipantState state, CancellationToken cancellationToken)
     {
         List<StoredCopy> copies = options.KeepsSharedJournal ? await FindCopiesAsync(cancellationToken) : [];
-        Source[] sources = [.. copies.Select(SourceOf), .. SourcesOf(state.Tail)];
+        Source[] onDisks = await Task.WhenAll(copies.Select(copy => SourceOfAsync(copy, cancellationToken)));
+        Source[] sources = [.. onDisks, .. SourcesOf(state.Tail)];
         string? failure = call.Appender == _run ? await TryAppendAsync(sources, cancellationToken) : state.Failure;
         CommitMark? mark = state.IsRunning ? state.Mark : await FindSavedMarkAsync();
         IReadOnlyList<LedgerTrace> traces = options.KeepsSharedJournal ? await new LedgerTraces(options).ReadAsync(cancellationToken) : [];
@@ -86,8 +95,12 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
 
     private static BlockHeader HeaderOf(Source source) => BcsFormat.FromBytes<BlockHeader>(source.Held.Block);
 
-    private static Source SourceOf(StoredCopy copy) =>
-        new(new HeldRecords(From: 0, copy.Mark.Position, copy.Mark.Block), from => copy.ReadJournalAsync(from));
+    private static async Task<Source> SourceOfAsync(StoredCopy copy, CancellationToken cancellationToken)
+    {
+        KeptJournal kept = await CopiedJournal.ReadAsync(copy, cancellationToken);
+        HeldRecords held = new(From: 0, copy.Mark.Position, copy.Mark.Block) { First = kept.First };
+        return new Source(held, from => copy.ReadJournalAsync(from)) { Beginning = kept.Beginning };
+    }
 
     private static Source[] SourcesOf(IReadOnlyList<JournalRecord> tail)
     {
@@ -107,36 +120,48 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
         List<RecordDigest> digests = [];
         foreach (Source source in sources)
         {
-            foreach (long position in positions.Where(position => source.Held.From <= position && position < source.Held.End))
+            foreach (long position in positions.Where(source.Held.Has))
                 digests.Add(RecordDigest.Of(new JournalRecord(position, await source.Read(position).FirstAsync(cancellationToken))));
         }
 
         return [.. digests.Distinct()];
     }
 
-    /// <summary>Appends in batches. If this is interrupted, the journal is a shorter part of the same history.</summary>
+    /// <summary>Continues the journal with a source's records, or with its snapshot if the journal ends before that.</summary>
     private static async Task AppendAsync(ILedgerJournal journal, long head, Source source, CancellationToken cancellationToken)
     {
-        if (head > 0 && await journal.FindAsync(head - 1, cancellationToken) is { } last)
+        bool replaces = source.Held.Replace(head);
+        if (head > 0 && await journal.FindAsync(replaces ? 0 : head - 1, cancellationToken) is { } shared)
         {
-            ReadOnlyMemory<byte> own = await source.Read(last.Position).FirstAsync(cancellationToken);
-            if (!own.Span.SequenceEqual(last.Bytes.Span))
-                throw new InvalidDataException($"The database's entry {last.Position} differs from this host's.");
+            ReadOnlyMemory<byte> own = await source.Read(shared.Position).FirstAsync(cancellationToken);
+            if (!own.Span.SequenceEqual(shared.Bytes.Span))
+                throw new InvalidDataException($"The database's entry {shared.Position} differs from this host's.");
         }
 
-        List<ReadOnlyMemory<byte>> batch = [];
-        long bytes = 0;
-        await foreach (ReadOnlyMemory<byte> record in source.Read(head))
+        KeptJournal missing = new(source.ReadRecords(head), ILedgerJournal.Whole, source.Beginning);
+        if (replaces)
         {
-            batch.Add(record);
-            bytes += record.Length;
-            if (bytes < BytesPerAppend && batch.Count < RecordsPerAppend)
-                continue;
-            head = await journal.AppendAsync(head, batch, cancellationToken);
-            (batch, bytes) = ([], 0);
+            await RequireSameEpochsAsync(journal, source, cancellationToken);
+            IAsyncEnumerable<JournalRecord> genesis = source.ReadRecords(0).Take(head == 0 ? 1 : 0);
+            missing = new KeptJournal(genesis.Concat(source.ReadRecords(source.Held.First)), source.Held.First, source.Beginning);
         }
 
-        await journal.AppendAsync(head, batch, cancellationToken);
+        await missing.AppendToAsync(journal, static _ => { }, cancellationToken);
+    }
+
+    /// <summary>The source has dropped the journal's last records, but its hand-overs still name the block that ended each epoch.</summary>
+    private static async Task RequireSameEpochsAsync(ILedgerJournal journal, Source source, CancellationToken cancellationToken)
+    {
+        ulong end = (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header.Height ?? 0;
+        BlockHeader? signed = await source.Beginning.Part(BeginningPart.Handovers)
+            .Select(static frame => BcsFormat.FromBytes<CommitteeHandover>(frame.Span).Checkpoint.Header)
+            .LastOrDefaultAsync(header => header.Height <= end, cancellationToken);
+        Block? stored = signed is null ? null : await JournalBlocks.FindAsync(journal, signed.Height, cancellationToken);
+        if (stored is not null && stored.Header != signed)
+        {
+            throw new InvalidDataException(
+                $"The database's block {stored.Header.Height} differs from this host's. To give up its history, use an empty database.");
+        }
     }
 
     /// <summary>Returns why the records could not be appended, or null.</summary>

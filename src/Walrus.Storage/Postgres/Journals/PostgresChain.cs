@@ -7,13 +7,16 @@ namespace Walrus.Storage.Postgres.Journals;
 /// Verifies rows against their checksums. Each checksum covers all records up to that row, so missing, reordered or foreign rows are
 /// detected.
 /// </summary>
-internal sealed class PostgresChain(string location, long from)
+/// <param name="location">The journal's location, for messages.</param>
+/// <param name="from">The first record that is wanted.</param>
+/// <param name="before">The checksum that this record continues, or null to take it from the preceding row.</param>
+internal sealed class PostgresChain(string location, long from, uint? before)
 {
-    private long _next = Math.Max(from - 1, 0);
-    private bool _isKnown = from == 0;
+    private long _next = before is null ? from - 1 : from;
+    private bool _isKnown = before is not null;
 
     /// <summary>The checksum over all records so far.</summary>
-    public uint Value { get; private set; }
+    public uint Value { get; private set; } = before ?? 0;
 
     /// <summary>The checksum over all records up to and including this one.</summary>
     public static uint Continue(uint chain, long position, ReadOnlySpan<byte> bytes)
@@ -29,6 +32,8 @@ internal sealed class PostgresChain(string location, long from)
     /// <exception cref="JournalCorruptedException">The row is out of sequence or damaged.</exception>
     public JournalRecord? Accept(long position, uint chain, byte[] bytes)
     {
+        if (position < from && before is not null)
+            return null;
         if (position != _next)
             throw Damaged(_next, $"record {_next} is missing");
         if (_isKnown && chain != Continue(Value, position, bytes))

@@ -24,6 +24,9 @@ internal sealed record PostgresJournalOptions
     /// <summary>How long a write may take before a second session checks whether the database is still working on it.</summary>
     public TimeSpan AnswerPatience { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long a pruning waits for that of another process.</summary>
+    public TimeSpan PruningPatience { get; init; } = TimeSpan.FromHours(1);
+
     /// <summary>The clock for all of these intervals.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Postgres.Journals;
 /// A journal in a PostgreSQL database. Each record is a row with a checksum over all records up to it. The writer holds an advisory lock
 /// and appends in the same session, so it cannot append after losing the lock. Every append also states the head that it expects.
 /// </summary>
-internal sealed class PostgresLedgerJournal : ILedgerJournal
+internal sealed partial class PostgresLedgerJournal : ILedgerJournal
 {
     // The first page is small, for readers that need only a few records. Later pages are larger.
     private const int FirstPageBytes = 64 << 10;
@@ -17,6 +17,7 @@ internal sealed class PostgresLedgerJournal : ILedgerJournal
 
     private readonly PostgresJournalOptions _options;
     private readonly PostgresSchema _schema;
+    private readonly PostgresBeginning _beginning;
     private readonly PostgresPool _pool;
     private readonly PostgresSource _writers;
     private readonly string _location;
@@ -41,6 +42,7 @@ internal sealed class PostgresLedgerJournal : ILedgerJournal
         _options = options ?? new PostgresJournalOptions();
         _schema = new PostgresSchema(_options.Schema);
         _location = _schema.Describe(connectionString);
+        _beginning = new PostgresBeginning(_schema, _location);
         _pool = PostgresPool.Acquire(connectionString);
         _notices = new PostgresNotices(_pool.CreateSessions(), _schema.Listen, _appended, _options);
         // The lock is tied to its session, so the session must not return to a pool.
@@ -270,9 +272,14 @@ internal sealed class PostgresLedgerJournal : ILedgerJournal
             if (await exists.ExecuteScalarAsync(cancellationToken) is not true)
                 await ConfirmAsync(session, _schema.Create, cancellationToken);
             object? version = await ConfirmAsync(session, _schema.Confirm, cancellationToken);
-            if (version is not PostgresSchema.Version)
+            if (version is not (PostgresSchema.Version or PostgresSchema.PrunedVersion))
+            {
                 throw new StorageFormatException(
-                    $"The ledger journal in {_location} has version {version}; this program reads version {PostgresSchema.Version}.");
+                    $"The ledger journal in {_location} has version {version}; this program reads up to {PostgresSchema.PrunedVersion}.");
+            }
+
+            if (await PostgresSchema.QueryAsync(session.Session, _schema.IsExtended) is not true)
+                await ConfirmAsync(session, _schema.Extend, cancellationToken);
             return session;
         }
         catch
@@ -343,11 +350,35 @@ internal sealed class PostgresLedgerJournal : ILedgerJournal
             Timeout.InfiniteTimeSpan,
             cancellationToken);
 
+    /// <summary>Looks at the beginning only if a row is missing, so that following the journal costs no further query.</summary>
     private async Task<(List<JournalRecord> Records, uint Chain)> ReadPageAsync(
         NpgsqlConnection connection, long from, long end, long bytes, CancellationToken cancellationToken)
     {
+        if (from == 0)
+            return await ReadRowsAsync(connection, from, end: 1, bytes, before: 0, cancellationToken);
+        for (uint? before = null; ;)
+        {
+            try
+            {
+                return await ReadRowsAsync(connection, from, end, bytes, before, cancellationToken);
+            }
+            catch (JournalCorruptedException)
+            {
+                BeginningRow beginning = await _beginning.FindAsync(connection);
+                if (from < beginning.First)
+                    throw new JournalPrunedException(from, beginning.First);
+                if (from > beginning.First || from == ILedgerJournal.Whole || before is not null)
+                    throw;
+                before = beginning.Chain;
+            }
+        }
+    }
+
+    private async Task<(List<JournalRecord> Records, uint Chain)> ReadRowsAsync(
+        NpgsqlConnection connection, long from, long end, long bytes, uint? before, CancellationToken cancellationToken)
+    {
         List<JournalRecord> records = [];
-        var chain = new PostgresChain(_location, from);
+        var chain = new PostgresChain(_location, from, before);
         await using NpgsqlCommand read = PostgresSchema.Command(connection, _schema.Read, from, end, bytes);
         await using NpgsqlDataReader rows = await read.ExecuteReaderAsync(cancellationToken);
         int positionColumn = rows.GetOrdinal("position");

@@ -5,8 +5,11 @@ namespace Walrus.Storage.Postgres.Journals;
 /// <summary>The tables of a journal and the SQL statements that use them.</summary>
 internal sealed class PostgresSchema
 {
-    /// <summary>Version of the tables. Increment when they change.</summary>
-    public const int Version = 1;
+    /// <summary>The versions of the tables. The first pruning raises the version, so that release 1.6 refuses to write.</summary>
+    public const int Version = 1, PrunedVersion = 2;
+
+    // About what a row and its index entry take in addition to the record.
+    private const int RowOverhead = 64;
 
     public PostgresSchema(string name)
     {
@@ -70,6 +73,25 @@ internal sealed class PostgresSchema
         INSERT INTO "{Name}".format VALUES ({Version})
         """;
 
+    /// <summary>Checks whether the tables for pruning exist.</summary>
+    public string IsExtended => $"SELECT to_regclass('\"{Name}\".beginning') IS NOT NULL";
+
+    /// <summary>Creates the tables for pruning, which release 1.6 ignores.</summary>
+    public string Extend => $"""
+        CREATE TABLE "{Name}".beginning (id uuid NOT NULL, position bigint PRIMARY KEY, chain integer NOT NULL, frames bigint NOT NULL);
+        CREATE TABLE "{Name}".beginning_frame (
+            beginning uuid, number bigint, checksum integer NOT NULL, bytes bytea NOT NULL, PRIMARY KEY (beginning, number));
+        ALTER TABLE "{Name}".beginning_frame ALTER COLUMN bytes SET STORAGE EXTERNAL;
+        CREATE TABLE "{Name}".bookmark (process text PRIMARY KEY, height bigint NOT NULL, seen bigint NOT NULL);
+        INSERT INTO "{Name}".beginning VALUES ('{Guid.Empty}', 1, 0, 0)
+        """;
+
+    /// <summary>Estimates the size of the records from $1 to $2 by every $3th of them. One large record must not inflate that.</summary>
+    public string Measure => $"""
+        SELECT least(coalesce(sum(octet_length(bytes) + {RowOverhead}), 0) * $3, pg_total_relation_size('"{Name}".record'))
+        FROM "{Name}".record WHERE position = ANY(ARRAY(SELECT generate_series($1, $2, $3)))
+        """;
+
     /// <summary>
     /// Reads the version with a no-op update, which waits for replication. A standby that has this write also has all earlier writes, so a
     /// new writer never acknowledges records that its predecessor did not replicate.
@@ -118,6 +140,13 @@ internal sealed class PostgresSchema
     {
         var builder = new NpgsqlConnectionStringBuilder(connectionString);
         return $"{PostgresHosts.Describe(builder)}/{builder.Database}, schema {Name}";
+    }
+
+    /// <summary>Runs a statement, and returns its first value.</summary>
+    public static async Task<object?> QueryAsync(NpgsqlConnection connection, string text, params object[] values)
+    {
+        await using NpgsqlCommand command = Command(connection, text, values);
+        return await command.ExecuteScalarAsync();
     }
 
     /// <summary>Creates a command with positional parameters.</summary>

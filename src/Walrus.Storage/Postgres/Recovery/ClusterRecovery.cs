@@ -153,21 +153,25 @@ internal sealed class ClusterRecovery(string connectionString, ClusterSecret? se
     {
         HostCall call = NewCall() with { Appender = step.Host.Run };
         HostAnswer? answer = null;
-        long before = -1, head = await _journal.GetHeadAsync(cancellationToken);
-        while (answer is null && head > before)
+        (long Head, long Frames) before = (-1, 0), now = await MeasureAsync();
+        while (answer is null && now != before)
         {
-            tell($"{step.Host.Host} is copying the ledger into the database: {head} of {step.Records.End} entries.");
+            tell($"{step.Host.Host} is copying the ledger into the database: {now.Head} of {step.Records.End} entries.");
             answer = FindAppender(await AskAsync(call, answers => FindAppender(answers) is not null, Patience, cancellationToken));
-            (before, head) = (head, await _journal.GetHeadAsync(cancellationToken));
+            (before, now) = (now, await MeasureAsync());
         }
 
-        if (head >= step.Records.End)
+        if (now.Head >= step.Records.End)
             return;
         throw new ClusterException(
             $"{step.Host.Host} has not copied the whole ledger. {answer?.Failure ?? "It no longer answers."}",
             "Run the command again. To use another host's copy, stop this host first.");
 
         HostAnswer? FindAppender(HostAnswer[] answers) => Array.Find(answers, host => host.Run == step.Host.Run);
+
+        // The head stands still while a large snapshot is written.
+        async Task<(long, long)> MeasureAsync() =>
+            (await _journal.GetHeadAsync(cancellationToken), await _journal.CountFramesAsync(cancellationToken));
     }
 
     /// <summary>Returns the answers of the same hosts, in the same order.</summary>

@@ -24,6 +24,8 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
 
     public ILedgerJournal Stored => journal;
 
+    public bool CanPrune => journal.CanPrune && !status.IsLedgerInDoubt;
+
     public RecentRecords Recent { get; } = new(RecentBytes);
 
     public RecordDigest? FindNewest() => Recent.FindNewest() is { } newest ? RecordDigest.Of(newest) : null;
@@ -35,7 +37,10 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
             _newestOfOthers = _newestOfOthers?.Position > record.Position ? _newestOfOthers : record;
     }
 
-    /// <summary>Compares the database with the newest known records, and updates <see cref="DatabaseStatus.LedgerLoss"/>.</summary>
+    /// <summary>
+    /// Compares the database with the newest known records, and updates <see cref="DatabaseStatus.LedgerLoss"/>.
+    /// A record that a pruning has dropped is no loss.
+    /// </summary>
     /// <exception cref="IOException">The database cannot be reached.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
@@ -43,7 +48,8 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
         RecordDigest[] known = [.. new[] { FindNewest(), _newestOfOthers }.OfType<RecordDigest>()];
         long[] positions = [.. known.Select(static digest => digest.Position)];
         List<RecordDigest> stored = await QueryAsync(database => RecordDigest.ReadAsync(database, positions), cancellationToken);
-        if (known.Except(stored).MaxBy(static digest => digest.Position) is { } missing)
+        RecordDigest? missing = known.Except(stored).MaxBy(static digest => digest.Position);
+        if (missing is not null && (missing.Position == 0 || missing.Position >= await journal.GetFirstAsync(cancellationToken)))
             RecordLoss(missing.Position);
         else
             status.LedgerLoss = await QueryAsync(LossSignal.IsRaisedAsync, cancellationToken) ? LossSignal.Meaning : null;
@@ -125,6 +131,21 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
 
     public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) =>
         journal.WaitForAppendAsync(position, cancellationToken);
+
+    public ValueTask<long> GetFirstAsync(CancellationToken cancellationToken = default) => journal.GetFirstAsync(cancellationToken);
+
+    public ValueTask<long?> MeasureAsync(CancellationToken cancellationToken = default) => journal.MeasureAsync(cancellationToken);
+
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync(long first, CancellationToken cancellationToken = default) =>
+        journal.ReadBeginningAsync(first, cancellationToken);
+
+    /// <summary>Drops nothing from a database that has gone back, or is being recovered.</summary>
+    public async ValueTask BeginAtAsync(
+        JournalRecord first, IAsyncEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken = default)
+    {
+        await RequireWritableAsync(cancellationToken);
+        await journal.BeginAtAsync(first, frames, cancellationToken);
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Founding;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Storage.Postgres.Recovery;
 
@@ -45,10 +46,18 @@ internal sealed record HostCall(string Id, string Proof, long[] Positions, strin
     public static string Prove(string id, ClusterSecret? secret) => Convert.ToHexStringLower(secret?.Derive($"recovery/{id}") ?? []);
 }
 
-/// <summary>Consecutive journal records that a host has on a disk or in memory.</summary>
+/// <summary>Journal records that a host has on a disk or in memory.</summary>
 /// <param name="Block">The header of the last block among them, in BCS.</param>
 internal sealed record HeldRecords(long From, long End, byte[] Block)
 {
+    /// <summary>Where a pruned copy continues after record 0. Release 1.6 does not state it.</summary>
+    public long First { get; init; }
+
+    public bool Has(long position) => position >= From && position < End && (position == 0 || position >= First);
+
+    /// <summary>Whether a journal with this head ends before their signed snapshot, and so must continue with that.</summary>
+    public bool Replace(long head) => First > ILedgerJournal.Whole && head <= First;
+
     /// <summary>Whether they can extend a journal. They must share a record with it, which shows that the histories are the same.</summary>
     public bool Extend(long head) => End > head && (From == 0 || From < head);
 }

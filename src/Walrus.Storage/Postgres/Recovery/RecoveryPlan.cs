@@ -121,6 +121,8 @@ internal sealed record RecoveryPlan(IReadOnlyList<HostAnswer> Hosts, StoredJourn
             yield return $"The ledger in the database is continued up to block {height} from {step.Host.Host}.";
         }
 
+        if (Steps is [var first, ..] && first.Records.Replace(Journal.Head))
+            yield return $"The copy of {first.Host.Host} begins at a signed snapshot, and so will the ledger in the database.";
         if (Ledger is { } ledger)
             yield return $"{(ledger.LostBlocks > 0 ? "Warning: " : "")}{ledger.DescribeLoss()}";
         yield return "Every process restarts.";
