@@ -174,7 +174,7 @@ internal static class WalrusHostingExtensions
         SharedSpending.AddTo(builder.Services, parts.SharedDatabase, parts.TokenFolder);
         builder.Services.AddReadPayments(parts.Vouchers, parts.Settlement);
         builder.Services.AddSingleton(services => ActivatorUtilities.CreateInstance<TranscriptKeeper>(services, parts.ChallengeFolder));
-        builder.Services.AddJob<TranscriptKeeper>().AddJob<KeptBlobRenewer>();
+        builder.Services.AddJob<TranscriptKeeper>().AddJob<KeptBlobRenewer>().AddJob<ExpiredObjectBurner>();
         builder.Services.AddSingleton<GatewayDrain>();
         builder.Services.AddSingleton<GatewayHost>();
         builder.Services.AddHostedService(static services => services.GetRequiredService<GatewayHost>());

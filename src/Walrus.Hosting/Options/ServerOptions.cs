@@ -68,6 +68,9 @@ internal sealed record ServerOptions
     /// <summary>The default number of shards in a new network.</summary>
     public const int DefaultShards = 301;
 
+    /// <summary>The default for <see cref="EventLogSize"/>.</summary>
+    public const long DefaultEventLogSize = 1L << 30;
+
     /// <summary>The default epoch duration of a new network.</summary>
     public static readonly TimeSpan DefaultEpoch = TimeSpan.FromDays(1);
 
@@ -182,8 +185,8 @@ internal sealed record ServerOptions
     /// <summary>Whether a new follower begins at a signed snapshot instead of the genesis.</summary>
     internal bool JoinsFromSnapshot { get; init; }
 
-    /// <summary>The approximate maximum size of the ledger's event log in bytes, or null to keep all events.</summary>
-    internal long? EventLogSize { get; init; }
+    /// <summary>The approximate maximum size in bytes of the ledger's event log, and of its log of receipts.</summary>
+    internal long EventLogSize { get; init; } = DefaultEventLogSize;
 
     /// <summary>Whether a follower accepts the ledger's current time at this startup.</summary>
     internal bool ClockCatchUp { get; init; }

@@ -4,14 +4,10 @@ using Walrus.Runtime.Operations.Outlook;
 
 namespace Walrus.Hosting.Outlook;
 
-/// <summary>
-/// Predicts what renewals add to the journal and the event log. They come in bursts that are weeks apart, so a disk's recent rate misses
-/// them.
-/// </summary>
+/// <summary>Predicts what renewals add to the journal. They come in bursts weeks apart, so a disk's recent rate misses them.</summary>
 internal sealed record LedgerGrowth(double RenewalsPerDay, DateTimeOffset Now)
 {
     public const int JournalBytesPerRenewal = 60;
-    public const int EventBytesPerRenewal = 190;
 
     private const double MinBytesPerDay = 100_000;
 

@@ -50,7 +50,7 @@ internal static class OutlookServices
             .. from hosted in parts.Nodes
                where hosted.Node.Disk is not null
                select new DiskUser(hosted.Node.Name, StorageFactory.SliverFolder(options, hosted.Node.Name), IsNode: true),
-            new("data", data) { BytesPerRenewal = options.EventLogSize is null ? LedgerGrowth.EventBytesPerRenewal : 0 },
+            new("data", data),
             new("ledger", StorageFactory.JournalFolder(options))
             {
                 BytesPerRenewal = options.Journal == StorageKind.Local ? LedgerGrowth.JournalBytesPerRenewal : 0,

@@ -238,8 +238,9 @@ internal sealed class ServerProcess : IAsyncDisposable
     private void OpenLedgerFolder(DataFolder data, Genesis genesis)
     {
         (_state, _stateObstacle) = StateFolder.TryOpen(data);
-        _events = new LocalEventLog(data.Events, NetworkId.Of(genesis).Bytes) { MaxBytes = _options.EventLogSize ?? long.MaxValue };
-        _receipts = new LocalEventLog(data.Receipts, NetworkId.Of(genesis).Bytes) { TrimmedWith = _events };
+        _events = new LocalEventLog(data.Events, NetworkId.Of(genesis).Bytes, _options.EventLogSize);
+        // Receipts need a limit of their own, because empty blocks and failed transactions have no events.
+        _receipts = new LocalEventLog(data.Receipts, NetworkId.Of(genesis).Bytes, _options.EventLogSize) { TrimmedWith = _events };
     }
 
     /// <summary>Adds the parts with which the process follows the ledger, and keeps its state between starts.</summary>

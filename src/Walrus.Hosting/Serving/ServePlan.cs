@@ -330,7 +330,6 @@ internal sealed class ServePlan(ServeRequest request, IConfigurationManager conf
             ["dev"] = "false",
             ["nodes"] = $"{nodes}",
             ["keys-on-disks"] = "true",
-            ["event-log-size"] = "1GiB",
             ["dashboard-port"] = $"{ServerOptions.DefaultDashboardPort}",
             ["dashboard-sign-in"] = "true",
             ["s3-port"] = $"{ServerOptions.DefaultS3Port}",

@@ -30,7 +30,9 @@ internal sealed class LocalEventLog : ILedgerEventLog
 
     /// <summary>Creates a ledger's event log in the given folder. The folder is created if it does not exist.</summary>
     /// <param name="ledger">The network id of the ledger.</param>
-    public LocalEventLog(string folder, Bytes32 ledger) : this(new LocalDevice(folder), ledger) { }
+    /// <param name="maxBytes">The log's <see cref="MaxBytes"/>.</param>
+    public LocalEventLog(string folder, Bytes32 ledger, long maxBytes = long.MaxValue)
+        : this(new LocalDevice(folder), ledger, (int)Math.Min(SegmentBytesDefault, maxBytes / 2)) => MaxBytes = maxBytes;
 
     /// <summary>Creates a ledger's event log on the given device.</summary>
     /// <param name="ledger">The network id of the ledger.</param>

@@ -41,7 +41,7 @@ internal sealed unsafe class IndexDatabase : IDisposable
         // A disk may have room for flushes but not for a compaction. Disable stalls, which would then block writes and flushes forever.
         + "level0_slowdown_writes_trigger=1000000;level0_stop_writes_trigger=1000000;"
         + "soft_pending_compaction_bytes_limit=0;hard_pending_compaction_bytes_limit=0;"
-        + "keep_log_file_num=1;info_log_level=WARN_LEVEL;stats_dump_period_sec=0;write_identity_file=false";
+        + "max_manifest_file_size=4M;keep_log_file_num=1;info_log_level=WARN_LEVEL;stats_dump_period_sec=0;write_identity_file=false";
 
     // All indexes in a process share the cache and write buffers, so memory use is bounded regardless of the number of nodes.
     private static readonly nint SharedOptions = CreateSharedOptions();

@@ -17,12 +17,10 @@ public sealed class LedgerGrowthTests
         TestLedger ledger = TestLedger.WithFees();
         BlobObject[] blobs = [.. Enumerable.Range(0, count).Select(Store)];
 
-        TransactionEffects renewed = ledger.Ok(ledger.Developer, blobs.Select(static blob => new RenewBlob(blob.Id, blob.End, 26, 10_000)));
+        ledger.Ok(ledger.Developer, blobs.Select(static blob => new RenewBlob(blob.Id, blob.End, 26, 10_000)));
 
         double journal = BcsFormat.ToBytes(ledger.Blocks[^1]).Length;
-        double events = renewed.Events.Sum(static item => BcsFormat.ToBytes(item).Length);
         Assert.Equal(LedgerGrowth.JournalBytesPerRenewal, journal / count, tolerance: 10);
-        Assert.Equal(LedgerGrowth.EventBytesPerRenewal, events / count, tolerance: 10);
         Assert.InRange(LedgerGrowth.Of(ledger.Machine, default).RenewalsPerDay, count / 27.0, count / 26.0);
 
         BlobObject Store(int root) => ledger.Certify(ledger.Developer, ledger.Register(ledger.Developer, (ulong)root));
