@@ -82,6 +82,10 @@ internal sealed partial class LedgerScrub(
             await NoteAsync(position: 0);
             registry.Report(Problems.JournalDamaged, null);
         }
+        catch (JournalPrunedException)
+        {
+            await ScrubAsync(from, isRepeated, stopping);
+        }
         catch (StorageException exception)
         {
             ReportDamage(exception.Message);

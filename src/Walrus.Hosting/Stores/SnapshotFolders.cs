@@ -22,7 +22,7 @@ internal sealed class SnapshotFolders(string data)
     /// Returns whether a journal contains a snapshot's last block. A block's hash covers all earlier blocks, so those need not be compared.
     /// </summary>
     public static async Task<bool> MatchesAsync(SnapshotHeader header, ILedgerJournal journal, CancellationToken cancellationToken) =>
-        await journal.FindAsync((long)header.JournalPosition - 1, cancellationToken) is { } record
+        await journal.FindKeptAsync((long)header.JournalPosition - 1, cancellationToken) is { } record
         && BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended last
         && last.Block.Header == header.Head;
 

@@ -19,6 +19,7 @@ internal sealed class StateFolder : IStateFolder, IDisposable
 
     private readonly LocalDevice _device;
     private readonly IDisposable _lock;
+    private readonly SemaphoreSlim _scratchTurn = new(1, 1);
     private RocksStateStore _store;
     private bool _isNew;
 
@@ -120,14 +121,23 @@ internal sealed class StateFolder : IStateFolder, IDisposable
 
     public async Task<T> WithScratchAsync<T>(Func<StoreOptions, Task<T>> use)
     {
-        using ScratchStateStore scratch = new(ScratchPath);
-        return await use(scratch.Options);
+        await _scratchTurn.WaitAsync();
+        try
+        {
+            using ScratchStateStore scratch = new(ScratchPath);
+            return await use(scratch.Options);
+        }
+        finally
+        {
+            _scratchTurn.Release();
+        }
     }
 
     public void Dispose()
     {
         _store.Dispose();
         _lock.Dispose();
+        _scratchTurn.Dispose();
     }
 
     private static bool IsOfFiles(Exception failure) => failure is IOException or UnauthorizedAccessException;

@@ -46,9 +46,8 @@ internal sealed partial class FollowedLedger(
         return _isOurs.Value;
     }
 
-    /// <summary>Returns whether the ledger contains this block, or was started from a later snapshot.</summary>
-    public async Task<bool> HasAsync(BlockHeader block) => await archive.FindHeaderAsync(block.Height) == block
-        || (block.Network == replica.Read(static machine => machine.Head.Header.Network) && await archive.IsSkippedAsync(block.Height));
+    /// <inheritdoc cref="LedgerArchive.HasAsync"/>
+    public Task<bool> HasAsync(BlockHeader block) => archive.HasAsync(block);
 
     /// <summary>
     /// Saves the latest block header, to record how far the node has followed the ledger. Set <paramref name="now"/> to force a save.

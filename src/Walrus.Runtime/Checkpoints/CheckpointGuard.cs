@@ -84,7 +84,7 @@ internal sealed class CheckpointGuard(ICheckpointStore store, LedgerReplica repl
         if (head < signed.Height)
             throw new LedgerDivergedException(
                 signed.Height, $"{signer} signed it, but the journal ends at height {head}; restore the journal");
-        if (await archive.FindHeaderAsync(signed.Height) != signed && !await archive.IsSkippedAsync(signed.Height))
+        if (!await archive.HasAsync(signed))
             throw new LedgerDivergedException(signed.Height, $"{signer} signed another block at this height; restore the journal");
     }
 }

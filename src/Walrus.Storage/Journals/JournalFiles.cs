@@ -26,8 +26,16 @@ internal static class JournalFiles
         return JournalSegmentHeader.TryRead(bytes.AsSpan(0, read), PathOf(device, file), out JournalSegmentHeader header) ? header : null;
     }
 
-    /// <summary>Finds the durable head for a reader. Uses the head file if it is valid, and otherwise scans the last segment.</summary>
-    public static async ValueTask<long> FindHeadAsync(IStorageDevice device, CancellationToken cancellationToken)
+    /// <summary>Finds the durable head for a reader. A crash may have left a beginning that the segments have not reached.</summary>
+    public static async ValueTask<long> FindHeadAsync(IStorageDevice device, CancellationToken cancellationToken) =>
+        Math.Max(await FindEndOfSegmentsAsync(device, cancellationToken), JournalLayout.Of(device).FirstInSegments);
+
+    /// <summary>Creates the exception for damage in the given file.</summary>
+    public static JournalCorruptedException Corrupted(IStorageDevice device, IStorageFile file, long offset, string what) =>
+        new(PathOf(device, file), offset, what);
+
+    /// <summary>Uses the head file if it is valid, and otherwise scans the last segment.</summary>
+    private static async ValueTask<long> FindEndOfSegmentsAsync(IStorageDevice device, CancellationToken cancellationToken)
     {
         using var headFile = new JournalHeadFile(device);
         if (await headFile.ReadAsync(cancellationToken) is { } durable)
@@ -45,10 +53,6 @@ internal static class JournalFiles
         }
         return walk.Point.Position;
     }
-
-    /// <summary>Creates the exception for damage in the given file.</summary>
-    public static JournalCorruptedException Corrupted(IStorageDevice device, IStorageFile file, long offset, string what) =>
-        new(PathOf(device, file), offset, what);
 
     private static string PathOf(IStorageDevice device, IStorageFile file) => Path.Combine(device.Location, file.Name);
 }

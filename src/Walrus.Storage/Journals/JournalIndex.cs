@@ -39,6 +39,16 @@ internal sealed class JournalIndex
         }
     }
 
+    /// <summary>Forgets the segments before the given one, which have been deleted.</summary>
+    public void ForgetBefore(long segment)
+    {
+        lock (_gate)
+        {
+            foreach (long dropped in _segments.Keys.Where(known => known < segment).ToList())
+                _segments.Remove(dropped);
+        }
+    }
+
     private static int CountUpTo(List<JournalPoint> points, long position)
     {
         int low = 0;

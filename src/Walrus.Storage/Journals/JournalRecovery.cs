@@ -3,11 +3,11 @@ using Walrus.Storage.Devices;
 namespace Walrus.Storage.Journals;
 
 /// <summary>
-/// Prepares the journal for appends by the lock holder. Checks that all segments exist, scans the last one, throws on corruption, truncates
+/// Prepares the journal for appends by the lock holder. Checks that all kept segments exist, scans the last one, throws on corruption, cuts
 /// a torn tail, and makes the rest durable. Each earlier segment was complete and durable when its successor was created, so its records
 /// are verified only when they are read.
 /// </summary>
-internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index, JournalPoint? durable)
+internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index, JournalPoint? durable, JournalLayout layout)
 {
     private JournalSegmentHeader? _previous;
     private long _previousLength;
@@ -16,7 +16,7 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
     /// <summary>Returns the tail to append to, or null if there is no segment yet.</summary>
     public async ValueTask<JournalTail?> RunAsync(CancellationToken cancellationToken)
     {
-        List<long> segments = JournalFiles.ListSegments(device);
+        List<long> segments = [.. layout.Segments];
         await DropTornSegmentAsync(segments, cancellationToken);
         if (segments.Count == 0)
         {
@@ -99,7 +99,7 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
         if (header.First != segment)
             throw JournalFiles.Corrupted(device, file, 0, $"the segment begins with position {header.First}, which contradicts its name");
         if (_previous is not { } previous)
-            return header.First == 0
+            return header.First <= layout.FirstInSegments
                 ? header
                 : throw JournalFiles.Corrupted(device, file, 0, $"the segment with record {header.Before} is missing before it");
         if (previous.Journal != header.Journal)

@@ -18,11 +18,23 @@ internal sealed class JournalScrub(ILedgerJournal journal, ScrubOptions? options
     public Task<long> RunAsync(CancellationToken cancellationToken) =>
         RunAsync(from: 0, static _ => ValueTask.CompletedTask, cancellationToken);
 
-    /// <summary>Verifies the records from a position onward, and reports its progress after every few megabytes.</summary>
+    /// <summary>
+    /// Verifies the kept records from a position onward, and reports its progress after every few megabytes. A pass that has not reached
+    /// the journal's first record starts with the beginning.
+    /// </summary>
+    /// <exception cref="JournalPrunedException">A pruning has overtaken the pass.</exception>
     internal async Task<long> RunAsync(long from, Func<long, ValueTask> reached, CancellationToken cancellationToken)
     {
         var pace = new ReadPace(_options);
-        long records = 0, unreported = 0;
+        long records = 0, unreported = 0, first = await journal.GetFirstAsync(cancellationToken);
+        if (first != ILedgerJournal.Whole && from <= first)
+        {
+            await journal.FindAsync(0, cancellationToken);
+            await foreach (ReadOnlyMemory<byte> frame in journal.ReadBeginningAsync(first, cancellationToken))
+                await pace.KeepAsync(frame.Length, cancellationToken);
+            from = first;
+        }
+
         IAsyncEnumerable<JournalRecord> stored = journal is LocalLedgerJournal local
             ? local.ReadAsync(from, isUncached: true, cancellationToken)
             : journal.ReadAsync(from, cancellationToken);

@@ -2,7 +2,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>Shortens a copy of a journal. The ledger's own journal is never shortened.</summary>
+/// <summary>Cuts the end off a copy of a journal. The ledger's own journal never loses its end.</summary>
 internal static class JournalTruncation
 {
     /// <summary>

@@ -6,10 +6,10 @@ namespace Walrus.Storage.Journals;
 
 /// <summary>
 /// A journal that is stored in a folder. The folder contains segment files of records with chained checksums, a lock file, and a file that
-/// records the durable head. One instance serves all writers and readers of a process, and other instances can read while it grows.
-/// The format is described in <c>docs/reference/storage-format.md</c>.
+/// records the durable head. A pruned journal also has a file with its beginning. One instance serves all writers and readers of a process,
+/// and other instances can read while it grows. The format is described in <c>docs/reference/storage-format.md</c>.
 /// </summary>
-internal sealed class LocalLedgerJournal : ILedgerJournal
+internal sealed partial class LocalLedgerJournal : ILedgerJournal
 {
     private const string LockName = "lock";
 
@@ -134,19 +134,14 @@ internal sealed class LocalLedgerJournal : ILedgerJournal
             yield break;
         }
 
-        List<long> segments = JournalFiles.ListSegments(_device);
-        // The segment that holds `from` is the last that begins at or before it.
-        int first = segments.FindLastIndex(segment => segment <= from);
-        if (first < 0)
-            throw new JournalCorruptedException(_device.Location, 0, $"the segment with record {from} is missing");
-        for (int i = first; i < segments.Count && segments[i] < head; i++)
+        // The files are listed again for each one, because the journal may be pruned meanwhile.
+        while (from < head)
         {
-            long end = i + 1 < segments.Count ? Math.Min(segments[i + 1], head) : head;
-            long start = Math.Max(from, segments[i]);
-            using IStorageFile opened = _device.Open(JournalSegmentHeader.FileName(segments[i]), FileAccess.Read);
-            IStorageFile file = isUncached ? new UncachedFile(opened) : opened;
-            await foreach (JournalRecord record in ReadSegmentAsync(file, segments[i], start, end, cancellationToken))
+            await foreach (JournalRecord record in ReadFileAsync(JournalLayout.Of(_device), from, head, isUncached, cancellationToken))
+            {
                 yield return record;
+                from++;
+            }
         }
     }
 
@@ -229,15 +224,22 @@ internal sealed class LocalLedgerJournal : ILedgerJournal
         _tail?.File.Dispose();
         _tail = null;
         JournalPoint? durable = await _headFile.ReadAsync(cancellationToken);
-        JournalTail tail = await new JournalRecovery(_device, _index, durable).RunAsync(cancellationToken)
-            ?? await JournalTail.CreateAsync(_device, JournalSegmentHeader.Begin(_options.NewId()));
+        JournalLayout layout = JournalLayout.Of(_device);
+        JournalTail? found = await new JournalRecovery(_device, _index, durable, layout).RunAsync(cancellationToken);
+        JournalTail tail = layout.IsPruned && !(found?.End.Position > layout.First)
+            ? await ContinueAfterAsync(layout, found)
+            : found ?? await JournalTail.CreateAsync(_device, JournalSegmentHeader.Begin(_options.NewId()));
         _tail = tail;
+        Volatile.Write(ref _first, layout.First);
         // Skip the write if the head file is current, so that the journal can be opened on a full disk.
         if (durable != tail.End)
         {
             await _headFile.WriteAsync(tail.End);
             await _headFile.SyncAsync();
         }
+        DeleteObsoleteFiles();
+        if (!IsWriter && _device.List().Contains(BeginningFile.TemporaryName))
+            _device.Delete(BeginningFile.TemporaryName);
         _isOutcomeUnknown = false;
         Publish(tail.End.Position);
         return tail.End.Position;
@@ -357,6 +359,33 @@ internal sealed class LocalLedgerJournal : ILedgerJournal
         }
     }
 
+    /// <summary>Reads the records from a position to the end of its file. Returns none if the layout is outdated.</summary>
+    private async IAsyncEnumerable<JournalRecord> ReadFileAsync(
+        JournalLayout layout, long from, long head, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (from > 0 && from < layout.First)
+            throw new JournalPrunedException(from, layout.First);
+        if (from < layout.FirstInSegments)
+        {
+            using IStorageFile? beginning = TryOpen(BeginningFile.Name(layout.First), layout);
+            if (beginning is not null)
+                yield return await BeginningFile.ReadRecordAsync(_device, beginning, layout.First, from, cancellationToken);
+            yield break;
+        }
+
+        // The segment that holds `from` is the last that begins at or before it.
+        int index = layout.Segments.FindLastIndex(segment => segment <= from);
+        if (index < 0 && JournalLayout.Of(_device).First == layout.First)
+            throw new JournalCorruptedException(_device.Location, 0, $"the segment with record {from} is missing");
+        using IStorageFile? opened = index < 0 ? null : TryOpen(JournalSegmentHeader.FileName(layout.Segments[index]), layout);
+        if (opened is null)
+            yield break;
+        long end = index + 1 < layout.Segments.Count ? Math.Min(layout.Segments[index + 1], head) : head;
+        IStorageFile file = isUncached ? new UncachedFile(opened) : opened;
+        await foreach (JournalRecord record in ReadSegmentAsync(file, layout.Segments[index], from, end, cancellationToken))
+            yield return record;
+    }
+
     private async IAsyncEnumerable<JournalRecord> ReadSegmentAsync(
         IStorageFile file, long segment, long from, long end, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -386,9 +415,12 @@ internal sealed class LocalLedgerJournal : ILedgerJournal
     /// <summary>Checks that the segment that starts at this point, if any, continues the checksum chain.</summary>
     private async ValueTask CheckNextAsync(JournalPoint end, CancellationToken cancellationToken)
     {
-        if (end.Position == end.Segment || !_device.List().Contains(JournalSegmentHeader.FileName(end.Position)))
+        JournalLayout layout = JournalLayout.Of(_device);
+        if (end.Position == end.Segment || !layout.Segments.Contains(end.Position))
             return;
-        using IStorageFile file = _device.Open(JournalSegmentHeader.FileName(end.Position), FileAccess.Read);
+        using IStorageFile? file = TryOpen(JournalSegmentHeader.FileName(end.Position), layout);
+        if (file is null)
+            return;
         // A segment that is still being created is checked by the next read.
         if (await JournalFiles.ReadHeaderAsync(_device, file, cancellationToken) is { } next && next.Chain != end.Chain)
             throw JournalFiles.Corrupted(_device, file, 0, "the segment does not continue the one before it");

@@ -2,7 +2,7 @@ namespace Walrus.Storage.Snapshots;
 
 /// <summary>
 /// Stores copies of the ledger's state, each at a journal position, so that startup need not replay the whole history. Snapshots are only
-/// an optimization: the journal is authoritative and is never truncated. The frames are opaque to this store.
+/// an optimization: the journal is authoritative, and a pruned one holds its own beginning. The frames are opaque to this store.
 /// </summary>
 internal interface ILedgerSnapshots
 {

@@ -44,7 +44,7 @@ internal sealed class LocalLedgerSnapshots : ILedgerSnapshots
         try
         {
             using IStorageFile file = _device.Create(SnapshotFile.TemporaryName);
-            length = await WriteFramesAsync(file, frames, cancellationToken);
+            length = await FrameFile.WriteAsync(file, frames.ToAsyncEnumerable(), syncBytes: long.MaxValue, cancellationToken);
             await file.SyncAsync();
         }
         catch
@@ -66,69 +66,12 @@ internal sealed class LocalLedgerSnapshots : ILedgerSnapshots
         long position, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         using IStorageFile file = _device.Open(SnapshotFile.Name(position), FileAccess.Read);
-        byte[] magic = await ReadAsync(file, 0, SnapshotFile.Magic.Length, cancellationToken);
-        if (!magic.AsSpan(0, magic.Length - 1).SequenceEqual(SnapshotFile.Magic[..^1]))
-            throw Damaged(file, "it has no snapshot header");
-        if (!magic.AsSpan().SequenceEqual(SnapshotFile.Magic))
-            throw new StorageFormatException(
-                $"{PathOf(file)} is of format version {(char)magic[^1]}; this program reads version {(char)SnapshotFile.Magic[^1]}.");
-        long offset = magic.Length;
-        for (long number = 0; ; number++)
-        {
-            byte[] header = await ReadAsync(file, offset, SnapshotFile.FrameHeaderSize, cancellationToken);
-            offset += header.Length;
-            uint length = BinaryPrimitives.ReadUInt32LittleEndian(header);
-            bool isEnd = length == SnapshotFile.EndLength;
-            byte[] frame = await ReadAsync(file, offset, isEnd ? sizeof(ulong) : length, cancellationToken);
-            offset += frame.Length;
-            if (BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(4)) != Checksum.Of(frame, (uint)number))
-                throw Damaged(file, $"frame {number} does not match its checksum");
-            if (!isEnd)
-            {
-                yield return frame;
-                continue;
-            }
+        string path = Path.Combine(_device.Location, file.Name);
+        await foreach (ReadOnlyMemory<byte> frame in FrameFile.ReadAsync(file, path, Damaged, cancellationToken))
+            yield return frame;
 
-            if (BinaryPrimitives.ReadInt64LittleEndian(frame) != number || file.Length != offset)
-                throw Damaged(file, "frames are missing, or bytes follow its end");
-            yield break;
-        }
+        SnapshotDamagedException Damaged(string what) => new(path, what);
     }
-
-    private static async ValueTask<long> WriteFramesAsync(
-        IStorageFile file, IEnumerable<ReadOnlyMemory<byte>> frames, CancellationToken cancellationToken)
-    {
-        await file.WriteAsync(0, [SnapshotFile.Magic.ToArray()]);
-        long offset = SnapshotFile.Magic.Length;
-        long number = 0;
-        foreach (ReadOnlyMemory<byte> frame in frames)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            await file.WriteAsync(offset, [SnapshotFile.Header((uint)frame.Length, frame.Span, number), frame]);
-            offset += SnapshotFile.FrameHeaderSize + frame.Length;
-            number++;
-        }
-
-        byte[] count = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteInt64LittleEndian(count, number);
-        await file.WriteAsync(offset, [SnapshotFile.Header(SnapshotFile.EndLength, count, number), count]);
-        return offset + SnapshotFile.FrameHeaderSize + count.Length;
-    }
-
-    // Checks the length against the file size before allocating a buffer.
-    private async ValueTask<byte[]> ReadAsync(IStorageFile file, long offset, long length, CancellationToken cancellationToken)
-    {
-        if (length > file.Length - offset || length > Array.MaxLength)
-            throw Damaged(file, $"it ends at byte {file.Length}, where {length} bytes from byte {offset} on are wanted");
-        byte[] bytes = new byte[length];
-        if (await file.ReadAsync(offset, bytes, cancellationToken) != bytes.Length)
-            throw Damaged(file, "it became shorter while it was read");
-        return bytes;
-    }
-
-    private SnapshotDamagedException Damaged(IStorageFile file, string what) => new(PathOf(file), what);
-
-    private string PathOf(IStorageFile file) => Path.Combine(_device.Location, file.Name);
 }
 
 /// <summary>A ledger snapshot is corrupt. The state can be rebuilt from an older snapshot or from the journal.</summary>

@@ -41,6 +41,10 @@ internal sealed class LedgerPast(
         {
             return await Task.Run(() => replica.StateFolder?.WithScratchAsync(QueryAsync) ?? QueryAsync(store: null), cancellation);
         }
+        catch (JournalPrunedException exception)
+        {
+            throw new LedgerPastException(exception.Message);
+        }
         catch (StateStoreException exception)
         {
             throw new IOException(exception.Message, exception);
@@ -63,7 +67,7 @@ internal sealed class LedgerPast(
             throw new LedgerPastException($"The nearest state that is kept before block {height} is that of block {start}. "
                 + $"No more than {MostBlocks} blocks can be replayed.");
         if (snapshot is null && height > 0 && await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) > 1)
-            throw new LedgerPastException($"This process joined from a snapshot, and keeps no state from before block {height}.");
+            throw new LedgerPastException($"The journal begins at a snapshot, and no state is kept from before block {height}.");
         if (snapshot is not null && store is not null)
             RequireSmall(snapshot, cancellationToken);
         LedgerMachine machine = snapshot is null

@@ -25,7 +25,7 @@ internal sealed record EpochSnapshotStores(ILedgerSnapshots States, ILedgerSnaps
 internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal journal)
 {
     /// <summary>The length of a journal that holds the genesis and the snapshot's block.</summary>
-    public const long JoinedPosition = 2;
+    public const long JoinedPosition = SignedSnapshot.JoinedPosition;
 
     private readonly Channel<long> _written =
         Channel.CreateBounded<long>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
@@ -75,6 +75,15 @@ internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal 
         return header.Head.Height == summary.Height && (await FindBlockAsync(position, cancellationToken))?.Block.Header == header.Head;
     }
 
+    /// <summary>Returns the certificate that is stored for a snapshot, or null if there is none.</summary>
+    public async Task<Certificate?> FindCertificateAsync(long position, CancellationToken cancellationToken)
+    {
+        if (!(await stores.Certificates.ListAsync(cancellationToken)).Contains(position))
+            return null;
+        ReadOnlyMemory<byte> frame = await stores.Certificates.ReadAsync(position, cancellationToken).FirstAsync(cancellationToken);
+        return BcsFormat.FromBytes<Certificate>(frame.Span);
+    }
+
     /// <summary>Reads a snapshot to its end and hashes it.</summary>
     public async Task<SnapshotSummary> SummarizeAsync(long position, CancellationToken cancellationToken)
     {
@@ -96,12 +105,11 @@ internal sealed class EpochSnapshots(EpochSnapshotStores stores, ILedgerJournal 
         SnapshotHeader header = BcsFormat.FromBytes<SnapshotHeader>(first.Span);
         if (await FindBlockAsync(position, cancellationToken) is not { } entry || entry.Block.Header != header.Head)
             throw new InvalidSnapshotException("the journal does not have the block at its head");
-        header = header with { JournalPosition = JoinedPosition, ClockOffsetMs = 0, OpenTurns = [] };
-        return [BcsFormat.ToBytes(entry.Block), BcsFormat.ToBytes(header)];
+        return [BcsFormat.ToBytes(entry.Block), BcsFormat.ToBytes(SignedSnapshot.AsSigned(header))];
     }
 
     private async Task<JournalEntry.Appended?> FindBlockAsync(long position, CancellationToken cancellationToken) =>
-        await journal.FindAsync(position - 1, cancellationToken) is { } record
+        await journal.FindKeptAsync(position - 1, cancellationToken) is { } record
             ? BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) as JournalEntry.Appended
             : null;
 }

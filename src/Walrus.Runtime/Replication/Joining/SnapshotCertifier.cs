@@ -47,7 +47,7 @@ internal sealed class SnapshotCertifier : BackgroundService
         try
         {
             // At startup, avoid rehashing a snapshot that was certified in an earlier run.
-            Certificate? kept = await FindKeptAsync(position, stopping);
+            Certificate? kept = await _snapshots.FindCertificateAsync(position, stopping);
             SnapshotSummary summary = kept is not null && !isNew && await _snapshots.FitsAsync(position, SnapshotSummary.Of(kept), stopping)
                 ? SnapshotSummary.Of(kept)
                 : await _snapshots.SummarizeAsync(position, stopping);
@@ -67,14 +67,6 @@ internal sealed class SnapshotCertifier : BackgroundService
         {
             Failure = $"This epoch's snapshot cannot be offered to new operators: {ex.Message}";
         }
-    }
-
-    private async Task<Certificate?> FindKeptAsync(long position, CancellationToken stopping)
-    {
-        if (!(await _snapshots.Stores.Certificates.ListAsync(stopping)).Contains(position))
-            return null;
-        ReadOnlyMemory<byte> frame = await _snapshots.Stores.Certificates.ReadAsync(position, stopping).FirstAsync(stopping);
-        return BcsFormat.FromBytes<Certificate>(frame.Span);
     }
 
     /// <summary>

@@ -23,6 +23,6 @@ internal interface IStateFolder
     /// <summary>Records the failure that stops the replica. If the store is damaged, the next startup discards it.</summary>
     void Fail(StateStoreException failure);
 
-    /// <summary>Runs a callback with a temporary, empty store. Only one caller can use it at a time.</summary>
+    /// <summary>Runs a callback with a temporary, empty store. Callers take turns.</summary>
     Task<T> WithScratchAsync<T>(Func<StoreOptions, Task<T>> use);
 }

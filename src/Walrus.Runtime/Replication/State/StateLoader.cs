@@ -1,12 +1,15 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Ledger;
 using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger;
+using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Snapshots;
 using Walrus.Ledger.Stores;
 using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Storage;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
@@ -17,7 +20,7 @@ namespace Walrus.Runtime.Replication.State;
 /// <summary>
 /// Finds the state to start from, which is the store or else the newest intact snapshot that matches the journal. Unusable snapshots are
 /// skipped with a warning, because an older snapshot or a full replay produces the same state. A failure to read the journal does not cause
-/// a snapshot to be skipped.
+/// a snapshot to be skipped. A pruned journal cannot be replayed from the genesis, so its own beginning is the last resort.
 /// </summary>
 internal sealed partial class StateLoader(
     ILedgerSnapshots snapshots, ILedgerJournal journal, LedgerFounding founding, ICheckpointStore? checkpoints,
@@ -31,6 +34,7 @@ internal sealed partial class StateLoader(
             return null;
         founding.RequireSame(found);
         progress.Begin(await journal.GetHeadAsync(cancellationToken));
+        await RestoreHandoversAsync(cancellationToken);
         if (store is not null && await TryOpenAsync(store, cancellationToken) is { } opened)
             return opened;
         foreach (SavedSnapshot snapshot in await SavedSnapshot.ListAsync([snapshots, ofEpochs], cancellationToken))
@@ -39,7 +43,54 @@ internal sealed partial class StateLoader(
                 return loaded;
         }
 
-        return null;
+        return await LoadBeginningAsync(store, cancellationToken);
+    }
+
+    /// <summary>Takes the hand-overs that this process lacks from the journal's beginning, because their blocks are gone.</summary>
+    private async Task RestoreHandoversAsync(CancellationToken cancellationToken)
+    {
+        long first = await journal.GetFirstAsync(cancellationToken);
+        if (checkpoints is null || first == ILedgerJournal.Whole)
+            return;
+        JournalRecord record = (await journal.FindAsync(first, cancellationToken))!.Value;
+        Epoch last = ((JournalEntry.Appended)BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span)).Block.Header.Epoch;
+        HashSet<Epoch> known = [.. checkpoints.ListHandovers().Where(epoch => epoch <= last)];
+        if (known.Count >= last.Value)
+            return;
+        SignedSnapshot signed = (await JournalBeginning.FindAsync(journal, cancellationToken))!.Signed;
+        signed.Verify(founding.Genesis, founding.Certificates);
+        foreach (CommitteeHandover handover in signed.Handovers.Where(handover => !known.Contains(handover.Checkpoint.Header.Epoch)))
+            await checkpoints.PutHandoverAsync(handover.Checkpoint.Header.Epoch, BcsFormat.ToBytes(handover));
+    }
+
+    /// <summary>Loads the snapshot at which the journal begins, or returns null if the journal is whole.</summary>
+    private async Task<RestoredLedger?> LoadBeginningAsync(StoredState? store, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await JournalBeginning.FindAsync(journal, cancellationToken) is not { } beginning)
+                return null;
+            IEnumerable<ReadOnlyMemory<byte>> frames = beginning.ReadVerified(founding, cancellationToken);
+            return Load(frames, BcsFormat.FromBytes<SnapshotHeader>(frames.First().Span), store, cancellationToken);
+        }
+        catch (ProtocolException exception)
+        {
+            long first = await journal.GetFirstAsync(cancellationToken);
+            throw new JournalCorruptedException("its beginning", first, exception.Message.TrimEnd('.'));
+        }
+    }
+
+    private RestoredLedger Load(
+        IEnumerable<ReadOnlyMemory<byte>> frames, SnapshotHeader header, StoredState? store, CancellationToken cancellationToken)
+    {
+        StoreOptions? empty = store is null ? null : store.Clear() with { Progress = Report };
+        return new RestoredLedger(founding.RestoreMachine(frames, empty), header);
+
+        void Report(long entries)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            progress.Loading(header.Head.Height, entries);
+        }
     }
 
     private async Task<RestoredLedger?> TryOpenAsync(StoredState store, CancellationToken cancellationToken)
@@ -89,19 +140,12 @@ internal sealed partial class StateLoader(
             return Skip(snapshot, mismatch);
         try
         {
-            StoreOptions? empty = store is null ? null : store.Clear() with { Progress = Report };
-            RestoredLedger loaded = new(founding.RestoreMachine(snapshot.ReadFrames(cancellationToken), empty), header);
+            RestoredLedger loaded = Load(snapshot.ReadFrames(cancellationToken), header, store, cancellationToken);
             return FindLostHandover(loaded) is { } lost ? Skip(snapshot, lost) : loaded;
         }
         catch (Exception ex) when (IsUnreadable(ex))
         {
             return Skip(snapshot, ex.Message);
-        }
-
-        void Report(long entries)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            progress.Loading(header.Head.Height, entries);
         }
     }
 
@@ -120,6 +164,8 @@ internal sealed partial class StateLoader(
     private async Task<string?> FindMismatchAsync(SnapshotHeader header, CancellationToken cancellationToken)
     {
         long position = (long)header.JournalPosition;
+        if (position > 1 && position <= await journal.GetFirstAsync(cancellationToken))
+            return $"it covers {position} entries, and the journal begins later";
         if (await journal.FindAsync(position - 1, cancellationToken) is not { } record)
             return $"it covers {position} entries, and the journal has fewer";
         return BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended last && last.Block.Header == header.Head
