@@ -31,6 +31,7 @@ using Walrus.Runtime.Replication.Following;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Joining;
 using Walrus.Runtime.Replication.Ordering;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting;
@@ -121,6 +122,7 @@ internal static class ActorServices
         services.AddSingleton<CommitteeDirectory>();
         services.AddSingleton<ReadingCommittees>();
         services.AddSingleton<LedgerArchive>();
+        services.AddSingleton<ILockEvidence, LockEvidence>().AddSingleton<LockHistory>();
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReplicaBeforeActors>();
         services.AddHostedService(static provider => provider.GetRequiredService<LedgerReplica>());
         if (parts.Following is not null)

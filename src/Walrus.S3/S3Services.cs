@@ -96,7 +96,7 @@ internal static class S3Services
         services.AddSingleton<PermanentBlobs>();
         services.AddSingleton<RecordWriter>();
         services.AddSingleton<VersionLocker>();
-        services.AddSingleton<LockedRestore>();
+        services.AddSingleton<LockedRestore>().AddSingleton<RecordOrder>();
     }
 
     private static void AddMoves(this IServiceCollection services)

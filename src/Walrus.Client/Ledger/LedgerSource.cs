@@ -62,6 +62,13 @@ internal sealed class LedgerSource(HttpClient http)
         using HttpRequestMessage request = new(HttpMethod.Get, LedgerClient.Path($"/v1/ledger/snapshots/{height}"));
         return await Ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Starts to download the evidence of locks in the source's dropped blocks. The caller disposes the response.</summary>
+    public async Task<HttpResponseMessage> OpenLockEvidenceAsync(CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, "/v1/ledger/locks");
+        return await Ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
+    }
 }
 
 /// <summary>The response to <c>GET /v1/ledger/blocks</c>. BCS: <c>head ‖ blocks</c>.</summary>

@@ -121,6 +121,9 @@ internal static class LedgerCalls
             [Parameter.InPath("height", "The height in its certificate.", 1, Schema.Number)],
             Found("Length-prefixed frames.", Content.Bytes),
             Missing("This process does not offer it."), new(429, "Too many snapshots are being read.", Content.Error)),
+        .. Read("/v1/ledger/locks", "getLockEvidence", "The evidence of locks in the blocks that were dropped",
+            [], Found("Length-prefixed frames, or nothing if no block was dropped.", Content.Bytes),
+            new Answer(429, "Too many snapshots are being read.", Content.Error)),
         .. Read(
             "/v1/ledger/genesis", "getGenesis", "The network's genesis", [],
             FoundOrBcs("The genesis; BCS on request.", "Genesis")),

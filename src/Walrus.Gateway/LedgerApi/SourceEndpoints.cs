@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -26,6 +27,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
 
     private readonly LedgerReplica _replica = services.GetRequiredService<LedgerReplica>();
     private readonly LedgerArchive _archive = services.GetRequiredService<LedgerArchive>();
+    private readonly LockHistory _locks = services.GetRequiredService<LockHistory>();
     private readonly EpochSnapshots? _snapshots = services.GetService<EpochSnapshots>();
     private readonly ConcurrencyLimiter _downloads = Limiters.Create(running: 2);
     private readonly TimeProvider _time = services.GetRequiredService<NetworkClock>().Underlying;
@@ -37,6 +39,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         reads.Map(routes, "/v1/ledger/members", (http, _) => reads.TryAnswerAsync(http, LedgerJson.Info));
         reads.Map(routes, "/v1/ledger/snapshot", (http, _) => SendAsync(http, (_snapshots?.Offer ?? throw NoSnapshot()).Certificate));
         reads.Map(routes, "/v1/ledger/snapshots/{height}", SnapshotAsync);
+        reads.Map(routes, "/v1/ledger/locks", LocksAsync);
     }
 
     /// <summary>
@@ -71,8 +74,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         ulong height = http.Height();
         if (_snapshots?.Offer is not { } offer || offer.Summary.Height != height)
             throw NoSnapshot();
-        using IDisposable pass = _downloads.TryEnter()
-            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many snapshots are being read");
+        using IDisposable pass = EnterDownload();
         LedgerReads.SetHeight(http, reads.Height);
         (http.Response.ContentType, http.Response.ContentLength) = (WalrusJson.BcsMediaType, (long)offer.Summary.Length);
         if (HttpMethods.IsHead(http.Request.Method))
@@ -80,6 +82,24 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         await foreach (ReadOnlyMemory<byte> piece in _snapshots.ReadAsync(offer.Position, http.RequestAborted))
             await http.Response.Body.WriteAsync(piece, http.RequestAborted);
     }
+
+    private async Task LocksAsync(HttpContext http, QueryReader query)
+    {
+        using IDisposable pass = EnterDownload();
+        LedgerReads.SetHeight(http, reads.Height);
+        http.Response.ContentType = WalrusJson.BcsMediaType;
+        if (HttpMethods.IsHead(http.Request.Method))
+            return;
+        byte[] length = new byte[sizeof(uint)];
+        await foreach (ReadOnlyMemory<byte> frame in _locks.ReadEvidenceAsync(http.RequestAborted))
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(length, frame.Length);
+            await http.Response.Body.WriteAsync((byte[])[.. length, .. frame.Span], http.RequestAborted);
+        }
+    }
+
+    private IDisposable EnterDownload() => _downloads.TryEnter()
+        ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many snapshots are being read");
 
     private async Task BlocksAsync(HttpContext http, QueryReader query)
     {

@@ -108,7 +108,7 @@ internal static class OptionTable
         "join-from-snapshot", Flag, "on, except for a follower with more roles than node",
         "when joining a network, start from a signed snapshot instead of replaying all blocks");
     public static readonly TypedOption<long> EventLogSize = Add(
-        "event-log-size", Size(min: 32 << 20), ServerOptions.DefaultEventLogSize,
+        "event-log-size", Size(min: 64 << 10), ServerOptions.DefaultEventLogSize,
         "disk space for the ledger's events, and as much for its receipts; the oldest are deleted");
     public static readonly TypedOption<bool> ClockCatchUp = Add(
         "clock-catch-up", Flag, false, "for one start with --ledger: accept a ledger whose time is ahead of this machine's clock");

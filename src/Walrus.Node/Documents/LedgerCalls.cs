@@ -37,6 +37,8 @@ internal static class LedgerCalls
             [Height], Bytes("Length-prefixed frames."), NoSnapshot, Busy),
         .. Ledger("snapshots/{height}/signature", "signSnapshot", "Get the node's snapshot signature",
             [Height], Bytes("The signature."), NoSnapshot),
+        .. Ledger("locks", "getLockEvidence", "Get the evidence of locks in the blocks that were dropped",
+            [], Bytes("Length-prefixed frames, or nothing if no block was dropped."), Busy),
         Send("POST", "/v1/ledger/statements", "signStatement", "Get the node's signature that some blobs are permanent",
             [], Bytes("The signed message."), Refused(400, "The node does not agree, or the request is invalid."), Busy),
         Send("POST", "/v1/ledger/transactions", "submitTransaction", "Submit a signed transaction, if this node's operator orders",

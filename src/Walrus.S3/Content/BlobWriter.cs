@@ -3,6 +3,7 @@ using Walrus.Core.Quilts;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Errors;
 using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.History;
 using Walrus.S3.Content.Room;
 using Walrus.S3.Model;
 
@@ -31,7 +32,7 @@ internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, Colu
     public Task<Placement[]> StoreRecordsAsync(QuiltInput[] files, long lockedEpoch, CancellationToken cancellationToken)
     {
         NewBlob quilt = network.BuildQuilt(files, new StorePlan(StorePurpose.Lock) { LockedEpoch = lockedEpoch });
-        return StoreAsync(quilt with { Attributes = BlobAttributes.Empty.With(RecordHistory.Attribute, "1") }, cancellationToken);
+        return StoreAsync(quilt with { Attributes = BlobAttributes.Empty.With(LockEvidence.Attribute, "1") }, cancellationToken);
     }
 
     /// <summary>Stores a blob in the planned encoding, or falls back to the full encoding. Returns when the blob is certified.</summary>

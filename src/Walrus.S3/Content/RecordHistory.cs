@@ -1,76 +1,49 @@
-using Walrus.Core;
-using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
-using Walrus.Core.Messages;
-using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
-using Walrus.Ledger.Journals;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Transactions;
-using Walrus.Storage.Journals;
+using Walrus.Runtime.Replication.History;
 
 namespace Walrus.S3.Content;
 
 /// <summary>
-/// Lists all permanent blobs that an account has registered, by reading the ledger's blocks. An attacker with the account's key can burn or
-/// transfer the blob objects, or remove their attributes, but cannot change past transactions.
+/// Lists all permanent blobs that an account has registered, from the ledger's past transactions. An attacker with the account's key can
+/// burn or transfer the blob objects, or remove their attributes, but cannot change those.
 /// </summary>
-internal sealed class RecordHistory
+/// <remarks>A transaction may have aborted, which is harmless because only blobs that are currently certified are read.</remarks>
+internal sealed class RecordHistory(NetworkId network, Address account)
 {
-    /// <summary>The transaction that certifies a quilt with lock records sets this attribute.</summary>
-    public const string Attribute = "s3-locks";
+    private readonly Dictionary<BlobId, ulong> _labelledMs = [];
 
     /// <summary>The size of each blob.</summary>
     public Dictionary<BlobId, long> Registered { get; } = [];
 
-    /// <summary>The quilts with lock records and their certification times, in chronological order.</summary>
-    public OrderedDictionary<BlobId, DateTimeOffset> Records { get; } = [];
+    /// <summary>The blocks for which a transaction was kept that the account has not signed for this network.</summary>
+    public SortedSet<ulong> Unsigned { get; } = [];
 
-    public static async Task<RecordHistory> ReadAsync(ILedgerJournal journal, Address account, CancellationToken cancellationToken)
+    /// <summary>The quilts with lock records, and the times that were recorded with their certifications, in no order.</summary>
+    public IEnumerable<(BlobId Quilt, ulong TimestampMs)> Records =>
+        _labelledMs.Where(quilt => Registered.ContainsKey(quilt.Key)).Select(static quilt => (quilt.Key, quilt.Value));
+
+    /// <summary>Records a transaction. The result does not depend on the order of the calls.</summary>
+    public void Record(LockFrame.Placed placed)
     {
-        RecordHistory history = new();
-        ulong height = 0;
-        await foreach (JournalRecord entry in journal.ReadAsync(0, cancellationToken))
+        Transaction transaction = placed.Signed.Transaction;
+        if (transaction.Sender != account)
+            return;
+        RegisterBlob[] registrations = [.. LockEvidence.ListRegistrations(transaction)];
+        BlobId? labelled = LockEvidence.FindRecords(transaction);
+        if (registrations is [] && labelled is null)
+            return;
+        if (transaction.Network != network || !placed.Signed.HasValidSignature)
         {
-            if (BcsFormat.FromBytes<JournalEntry>(entry.Bytes.Span) is not JournalEntry.Appended { Block: Block block })
-                continue;
-            if (block.Header.Height != ++height)
-            {
-                throw S3Exception.ServiceUnavailable(
-                    $"This process lacks block {height}. Use one that has the whole ledger, "
-                    + "or start a new one with --join-from-snapshot false.");
-            }
-
-            foreach (SignedTransaction signed in block.Transactions.Where(signed => signed.Transaction.Sender == account))
-                history.Record(signed.Transaction, DateTimeOffset.FromUnixTimeMilliseconds((long)block.Header.TimestampMs));
+            Unsigned.Add(placed.Height);
+            return;
         }
 
-        return history;
-    }
-
-    /// <summary>
-    /// Records a transaction. It may have aborted, which is harmless because only blobs that are currently certified are read.
-    /// </summary>
-    private void Record(Transaction transaction, DateTimeOffset time)
-    {
-        foreach (RegisterBlob registered in transaction.Commands.OfType<RegisterBlob>().Where(static command => !command.Deletable))
-            Registered.TryAdd(registered.BlobId, long.CreateSaturating(registered.Size));
-
-        if (transaction.Commands is [CertifyBlob certified, .., ReplaceAttributes labelled]
-            && labelled.Attributes.Find(Attribute) is not null
-            && FindBlob(certified.Certificate) is { } blob && Registered.ContainsKey(blob))
-            Records.TryAdd(blob, time);
-    }
-
-    private static BlobId? FindBlob(Certificate certificate)
-    {
-        try
-        {
-            return (ProtocolMessage.ParsePrefix(certificate.Message.Span).Body as StorageConfirmation)?.BlobId;
-        }
-        catch (ProtocolException)
-        {
-            // Skip the certificate, because the ledger also rejected it.
-            return null;
-        }
+        foreach (RegisterBlob registration in registrations)
+            Registered[registration.BlobId] = long.CreateSaturating(registration.Size);
+        if (labelled is { } quilt)
+            _labelledMs[quilt] = Math.Min(placed.TimestampMs, _labelledMs.GetValueOrDefault(quilt, ulong.MaxValue));
     }
 }

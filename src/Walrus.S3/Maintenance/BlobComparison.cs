@@ -1,5 +1,6 @@
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Objects;
+using Walrus.Runtime.Replication.History;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 
@@ -70,7 +71,7 @@ internal sealed class BlobComparison(CatalogDatabase catalog, BlobAccount accoun
         await RecordStraysAsync(strays, cancellationToken);
     }
 
-    private static bool HasLockRecords(BlobObject blob) => blob.Attributes?.Find(RecordHistory.Attribute) is not null;
+    private static bool HasLockRecords(BlobObject blob) => blob.Attributes?.Find(LockEvidence.Attribute) is not null;
 
     private bool IsRight(BlobRow row) => row.State == BlobState.Kept && account.FindHeld(row.Object)?.End.Value == row.EndEpoch;
 

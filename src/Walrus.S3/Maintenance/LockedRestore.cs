@@ -3,11 +3,12 @@ using System.Threading.RateLimiting;
 using Walrus.Client.S3;
 using Walrus.Runtime.Http;
 using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.History;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Maintenance.Snapshots;
 using Walrus.S3.Model;
-using Walrus.Storage.Journals;
 
 namespace Walrus.S3.Maintenance;
 
@@ -17,8 +18,9 @@ namespace Walrus.S3.Maintenance;
 /// account has no funds.
 /// </summary>
 internal sealed class LockedRestore(
-    S3Setup setup, CatalogDatabase catalog, SnapshotRestore snapshotRestore, ILedgerJournal journal, BlobAccount account,
-    BlobNetwork network, PermanentBlobs permanent, LockTerms terms, VersionLocker locker, S3Health health, NetworkClock clock)
+    S3Setup setup, CatalogDatabase catalog, SnapshotRestore snapshotRestore, LockHistory locks, RecordOrder recordOrder,
+    LedgerFounding founding, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms, VersionLocker locker,
+    S3Health health, NetworkClock clock)
 {
     private const int MaxLines = 100;
 
@@ -42,14 +44,11 @@ internal sealed class LockedRestore(
                 409, "SnapshotIsNewer", $"The network has a snapshot from {newer.Taken:u}, which also names objects without a lock.");
         }
 
-        RecordHistory history = await RecordHistory.ReadAsync(journal, key.Account.Address, cancellationToken);
-        if (history.Records.Count == 0)
-            throw new S3Exception(
-                404, "NoSuchLockRecord", $"The account {key.Account.Address} has never locked a version in compliance mode.");
-
         await account.CatchUpAsync(cancellationToken);
+        RecordHistory history = await ReadHistoryAsync(key, cancellationToken);
         RecordSearch search = new(network, permanent, terms, history, key, clock.Calendar.Earliest);
-        List<FoundVersion> found = await search.FindAsync(order.Before, cancellationToken);
+        var quilts = await recordOrder.SortAsync(history, cancellationToken);
+        List<FoundVersion> found = await search.FindAsync(quilts, order.Before, cancellationToken);
         if (found.Count > 0 && (newer is not null || await snapshotRestore.HasMissedRestoreAsync(cancellationToken)))
             await snapshotRestore.SupersedeAsync(cancellationToken);
 
@@ -67,6 +66,24 @@ internal sealed class LockedRestore(
             restored.DistinctBy(static added => added.Found.Record.BucketName).Count(), restored.Count, restored.Count - Secured, failure,
             search.Forgeries.Count, search.Forgeries.Min(static time => (DateTimeOffset?)time), [.. renamed.Take(MaxLines)],
             search.Problems.Count, [.. search.Problems.Take(MaxLines)]);
+    }
+
+    private async Task<RecordHistory> ReadHistoryAsync(MasterKey key, CancellationToken cancellationToken)
+    {
+        RecordHistory history = new(founding.Genesis.ComputeNetworkId(), key.Account.Address);
+        try
+        {
+            await locks.ReadAsync(history.Record, cancellationToken);
+        }
+        catch (IncompleteHistoryException exception)
+        {
+            throw S3Exception.ServiceUnavailable(exception.Message);
+        }
+
+        return history.Records.Any() || history.Unsigned.Count > 0
+            ? history
+            : throw new S3Exception(
+                404, "NoSuchLockRecord", $"The ledger has no record of a lock in compliance mode for the account {key.Account.Address}.");
     }
 
     private async Task<List<(FoundVersion, ObjectSummary)>> AddAllAsync(

@@ -44,12 +44,14 @@ internal sealed class RecordSearch(
     public List<string> Problems { get; } = [];
 
     /// <summary>Returns the versions that were locked at the given time, or are now, in the order of their first records.</summary>
-    public async Task<List<FoundVersion>> FindAsync(DateTimeOffset? before, CancellationToken cancellationToken)
+    public async Task<List<FoundVersion>> FindAsync(
+        IEnumerable<(BlobId Id, DateTimeOffset Certified)> quiltsInOrder, DateTimeOffset? before, CancellationToken cancellationToken)
     {
+        Problems.AddRange(history.Unsigned.Select(static height => $"The evidence of locks from block {height} has been altered."));
         IEnumerable<Quilt> wanted =
-            from quilt in history.Records
-            where !(quilt.Value >= before) && permanent.Find(quilt.Key) is not null
-            select new Quilt(quilt.Key, quilt.Value);
+            from quilt in quiltsInOrder
+            where !(quilt.Certified >= before) && permanent.Find(quilt.Id) is not null
+            select new Quilt(quilt.Id, quilt.Certified);
         foreach (Quilt[] some in wanted.Chunk(QuiltsAtOnce))
             Array.ForEach(await Task.WhenAll(some.Select(quilt => ReadAsync(quilt, cancellationToken))), Note);
 

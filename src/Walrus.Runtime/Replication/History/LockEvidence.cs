@@ -6,11 +6,13 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
+using Walrus.Ledger;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Hashing;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
@@ -20,24 +22,23 @@ namespace Walrus.Runtime.Replication.History;
 /// The transactions by which locked versions are found without S3's database, and which therefore outlive their blocks. They are those of
 /// any account that register a permanent blob, or certify a quilt of lock records. Only the ledger decides how long one is kept.
 /// </summary>
-internal static class LockEvidence
+internal sealed class LockEvidence(LedgerReplica replica) : ILockEvidence
 {
     /// <summary>The transaction that certifies a quilt with lock records sets this attribute.</summary>
     public const string Attribute = "s3-locks";
 
-    /// <summary>Returns the frames for a journal's new beginning.</summary>
-    /// <param name="kept">The frames of the present beginning.</param>
-    /// <param name="dropped">The records that are about to be dropped. They may begin with blocks that the frames already cover.</param>
-    /// <exception cref="InvalidDataException">The present frames are incomplete.</exception>
-    public static IAsyncEnumerable<ReadOnlyMemory<byte>> CollectAsync(
-        IAsyncEnumerable<ReadOnlyMemory<byte>> kept, IAsyncEnumerable<JournalRecord> dropped, LedgerReplica replica,
-        CancellationToken cancellationToken) => CollectAsync(
-            kept, dropped,
-            (blob, height) => replica.Read(machine => machine.Head.Height < height || machine.IsRegistered(blob)), cancellationToken);
+    /// <inheritdoc/>
+    /// <exception cref="InvalidDataException">The present evidence is incomplete.</exception>
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> CollectAsync(
+        IAsyncEnumerable<ReadOnlyMemory<byte>> kept, IAsyncEnumerable<JournalRecord> dropped, CancellationToken cancellationToken) =>
+        CollectAsync(kept, dropped, (blob, height) => replica.Read(machine => MayLast(machine, blob, height)), cancellationToken);
 
-    /// <param name="mayLast">
-    /// Whether a blob that was named at a height may still be stored. A registered blob counts, because a later block may certify it.
-    /// </param>
+    /// <summary>
+    /// Returns whether a blob that was named at a height may still be stored. One that is only registered may be certified later.
+    /// </summary>
+    internal static bool MayLast(LedgerMachine machine, BlobId blob, ulong height) =>
+        machine.Head.Height < height || machine.IsRegistered(blob);
+
     internal static async IAsyncEnumerable<ReadOnlyMemory<byte>> CollectAsync(
         IAsyncEnumerable<ReadOnlyMemory<byte>> kept, IAsyncEnumerable<JournalRecord> dropped, Func<BlobId, ulong, bool> mayLast,
         [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -33,7 +33,7 @@ public sealed partial class DocumentedResponsesTests
             "/v1/ledger/genesis", $"/v1/ledger/handovers/{ended}", $"/v1/ledger/proofs/blobs/{blob.BlobId}", $"/v1/challenges/{ended}",
             "/v1/ledger/nodes", "/v1/network/status", "/v1/network/history", "/v1/ledger/members", "/v1/ledger/blocks?from=1",
             $"/v1/ledger/accounts/{fixture.Network.LedgerGenesis.Nodes[0].Account}/stakes", "/v1/ledger/yields", "/v1/ledger/proposals",
-            $"/v1/ledger/transactions/{sent}",
+            $"/v1/ledger/transactions/{sent}", "/v1/ledger/locks",
         ];
         foreach (string path in paths)
         {
