@@ -23,6 +23,9 @@ public sealed class ServerOptionsTests
     }
 
     [Fact]
+    public void The_event_log_is_limited_without_an_option() => Assert.Equal(1L << 30, Read().EventLogSize);
+
+    [Fact]
     public void The_node_port_option_requires_a_single_node()
     {
         Assert.StartsWith("--node-port", Refuse("--Walrus:NodePort=9185"), StringComparison.Ordinal);

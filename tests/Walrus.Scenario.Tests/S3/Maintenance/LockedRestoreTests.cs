@@ -1,16 +1,20 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Walrus.Client.S3;
+using Walrus.Core.Bcs;
 using Walrus.Core.Encoding;
 using Walrus.Core.Quilts;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Objects;
 using Walrus.Network.Support.S3;
 using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.S3;
 using Walrus.S3.Catalog;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
+using Walrus.Storage.Journals;
 using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.S3.Maintenance;
@@ -109,6 +113,36 @@ public sealed class LockedRestoreTests(Networks networks)
     }
 
     [Fact]
+    public async Task A_forged_record_stays_the_later_one_if_its_evidence_is_moved_to_the_front_and_backdated()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await (await TestBucket.CreateAsync(network)).EnableLockAsync();
+        await bucket.PutAsync("key", [1], Locks.Header(days: 10));
+        string described = await DescribeAsync(bucket, "key");
+        await bucket.WaitAsync(minutes: 1);
+        DateTimeOffset theft = bucket.Service<NetworkClock>().GetUtcNow();
+        await network.Clock.AdvanceEpochsAsync(1);
+        MasterKey key = bucket.Service<S3Setup>().Key;
+        var quilt = Walrus.Core.Identifiers.BlobId.Parse((await bucket.GetReceiptAsync("key")).Records[0]);
+        LockRecord real =
+            LockRecord.Open(key, (await bucket.Service<BlobNetwork>().ReadFileAsync(quilt, LockRecord.FileName, default)).File)[0]!;
+        byte[] forged = LockRecord.Seal(key, [real with { Modified = real.Modified.AddDays(-1) }]);
+        await bucket.Service<BlobWriter>().StoreRecordsAsync(
+            [new QuiltInput(LockRecord.FileName, new MemoryBlobSource(forged))], lockedEpoch: 0, CancellationToken.None);
+        await network.Clock.AdvanceEpochsAsync(1);
+        await PruneAndReverseEvidenceAsync(bucket);
+        await SnapshotTests.LoseDatabaseAsync(bucket);
+
+        S3LockedRestoreBody early = await RestoreAsync(bucket, new(Before: theft, DiscardsSnapshot: true));
+        S3LockedRestoreBody all = await RestoreAsync(bucket, new());
+
+        Assert.Equal((1, 0), (early.Versions, early.Forgeries));
+        Assert.Equal((1, 1, 0), (all.Versions, all.Forgeries, all.Failed));
+        Assert.InRange(all.FirstForgery!.Value, theft, DateTimeOffset.MaxValue);
+        Assert.Equal(described, await DescribeAsync(bucket, "key"));
+    }
+
+    [Fact]
     public async Task Locked_restore_preserves_snapshot_data_and_newer_objects()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
@@ -145,6 +179,21 @@ public sealed class LockedRestoreTests(Networks networks)
                 : new TransferObject(blob.Id, bucket.Network.Holder.Address);
             await bucket.Service<BlobAccount>().SubmitAsync([command], CancellationToken.None);
         }
+    }
+
+    /// <summary>Drops all blocks but the last, and stores their evidence backwards, with heights and times to match.</summary>
+    private static async Task PruneAndReverseEvidenceAsync(TestBucket bucket)
+    {
+        ILedgerJournal journal = bucket.Network.Journal;
+        List<JournalRecord> blocks =
+            await journal.ReadAsync(1).Where(static record => LockEvidence.FindBlock(record) is not null).ToListAsync();
+        List<LockFrame> frames = await bucket.Service<ILockEvidence>()
+            .CollectAsync(AsyncEnumerable.Empty<ReadOnlyMemory<byte>>(), blocks[..^1].ToAsyncEnumerable(), CancellationToken.None)
+            .Select(static frame => BcsFormat.FromBytes<LockFrame>(frame.Span)).ToListAsync();
+        IEnumerable<LockFrame> reversed = frames.OfType<LockFrame.Placed>().Reverse()
+            .Select(static (placed, index) => placed with { Height = (ulong)index + 1, TimestampMs = (ulong)index });
+        var beginning = reversed.Append(frames[^1]).Select(static frame => BeginningPart.Evidence.Frame(BcsFormat.ToBytes(frame)));
+        await journal.BeginAtAsync(blocks[^1], beginning.ToAsyncEnumerable());
     }
 
     private static Task<Reply> SendAsync(TestBucket bucket, S3LockedRestoreOrder order) =>

@@ -36,6 +36,8 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public int Shards { get; init; } = 10;
 
+    public string Roles { get; set; } = "node,gateway,s3";
+
     public TimeProvider? Clock { get; set; }
 
     public TimeSpan HangTimeout { get => _disks.HangTimeout; init => _disks.HangTimeout = value; }
@@ -63,7 +65,7 @@ internal sealed class RecoverySite : IAsyncDisposable
 
     public string[] Arguments =>
     [
-        .. ServerProcessHandle.Arguments(_ports, Data, "--roles", "node,gateway,s3", "--s3-port", $"{_s3Port}"),
+        .. ServerProcessHandle.Arguments(_ports, Data, "--roles", Roles, "--s3-port", $"{_s3Port}"),
         "--dev", $"{HasControls}", "--convert-to-dev", $"{HasControls}", "--nodes", "4", "--shards", $"{Shards}",
         .. SimulatedDisks.Option(Disks),
         .. KeysOnDisks is { } isOn ? ["--keys-on-disks", $"{isOn}"] : Array.Empty<string>(),

@@ -20,6 +20,7 @@ public sealed class JobProblemTests
         "availability_proofs", "challenge_adoption", "challenge_rounds", "challenge_transcripts", "checkpoints", "clock_watch",
         "dashboard_trends", "epochs", "health_checks", "node_addresses", "node_following", "node_liveness", "node_problems",
         "node_challenges", "node_healing", "node_repair", "node_statements", "orderer_watch", "read_settlement", "s3_webhook_delivery",
+        "expired_objects",
     ];
 
     [Fact]
