@@ -1,7 +1,9 @@
 using Walrus.Cli.Development;
 using Walrus.Cli.Output;
 using Walrus.Client.Auditing;
+using Walrus.Client.Ledger;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Stores;
 using Walrus.Storage.States;
 
 namespace Walrus.Cli.Verification;
@@ -11,19 +13,24 @@ internal sealed class AuditStore(CommandConsole console) : IDisposable
 {
     private ScratchStateStore? _store;
 
-    public LedgerAudit Begin(Genesis genesis)
+    public LedgerAudit Begin(Genesis genesis) => Open() is { } store ? new LedgerAudit(store, genesis) : new LedgerAudit(genesis);
+
+    public LedgerAudit Begin(Genesis genesis, SignedSnapshot signed, IEnumerable<ReadOnlyMemory<byte>> frames) =>
+        new(Open(), genesis, signed, frames);
+
+    public void Dispose() => _store?.Dispose();
+
+    private StoreOptions? Open()
     {
         if (!RocksLibrary.TryLoad(DevelopmentServer.Folders(AppContext.BaseDirectory)))
         {
             console.Error.WriteLine("The server's RocksDB library was not found, so the ledger's state is kept in memory.");
-            return new LedgerAudit(genesis);
+            return null;
         }
 
         _store = new ScratchStateStore(CreateFolder());
-        return new LedgerAudit(_store.Options, genesis);
+        return _store.Options;
     }
-
-    public void Dispose() => _store?.Dispose();
 
     private static string CreateFolder()
     {

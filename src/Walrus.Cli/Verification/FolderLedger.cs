@@ -1,11 +1,14 @@
 using System.Runtime.CompilerServices;
 using Walrus.Cli.Output;
 using Walrus.Client.Auditing;
+using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
+using Walrus.Core.Messages;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Snapshots;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 
@@ -38,12 +41,15 @@ internal static class FolderLedger
                 "The folder holds another kind of journal, or the journal is damaged.");
         GenesisChoice.Require(founding.Genesis, expected);
         using AuditStore store = new(console);
-        LedgerAudit audit = store.Begin(founding.Genesis);
+        long kept = await journal.GetFirstAsync(cancellationToken);
+        (LedgerAudit audit, long next) = kept == ILedgerJournal.Whole
+            ? (store.Begin(founding.Genesis), kept)
+            : (await BeginAtSnapshotAsync(store, founding.Genesis, journal, kept, cancellationToken), kept + 1);
         if (newest is not null)
             audit.Expect(BcsFormat.FromBytes<Checkpoint>(newest));
         using ProgressLine? progress =
             ProgressLine.StartCount(console, AuditRun.Label, await journal.GetHeadAsync(cancellationToken), "record");
-        return await new AuditRun(audit, FindHandoverAsync).FinishAsync(ReadBlocksAsync(journal, progress, cancellationToken));
+        return await new AuditRun(audit, FindHandoverAsync).FinishAsync(ReadBlocksAsync(journal, next, progress, cancellationToken));
 
         async Task<CommitteeHandover?> FindHandoverAsync(EpochTurn turn) =>
             await checkpoints.FindHandoverAsync(turn.Header.Epoch, cancellationToken) is { } bytes
@@ -51,11 +57,26 @@ internal static class FolderLedger
                 : null;
     }
 
-    private static async IAsyncEnumerable<Block> ReadBlocksAsync(
-        ILedgerJournal journal, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private static async Task<LedgerAudit> BeginAtSnapshotAsync(
+        AuditStore store, Genesis genesis, ILedgerJournal journal, long first, CancellationToken cancellationToken)
     {
-        bool isFirst = true;
-        await foreach (JournalRecord record in journal.ReadAsync(0, cancellationToken))
+        JournalRecord record = (await journal.FindAsync(first, cancellationToken))!.Value;
+        if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is not JournalEntry.Appended { Block: var block })
+            throw new InvalidSnapshotException($"record {first} of the journal is not its block");
+        IAsyncEnumerable<ReadOnlyMemory<byte>> frames = journal.ReadBeginningAsync(first, cancellationToken);
+        ReadOnlyMemory<byte> certificate = await frames.Part(BeginningPart.Certificate).FirstOrDefaultAsync(cancellationToken);
+        List<CommitteeHandover> handovers = await frames.Part(BeginningPart.Handovers)
+            .Select(static frame => BcsFormat.FromBytes<CommitteeHandover>(frame.Span))
+            .ToListAsync(cancellationToken);
+        SignedSnapshot signed = new(block, BcsFormat.FromBytes<Certificate>(certificate.Span), handovers);
+        return store.Begin(genesis, signed, frames.Part(BeginningPart.Snapshot).ToBlockingEnumerable(cancellationToken));
+    }
+
+    private static async IAsyncEnumerable<Block> ReadBlocksAsync(
+        ILedgerJournal journal, long from, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        bool isFirst = from == ILedgerJournal.Whole;
+        await foreach (JournalRecord record in journal.ReadAsync(from, cancellationToken))
         {
             if (BcsFormat.FromBytes<JournalEntry>(record.Bytes.Span) is JournalEntry.Appended { Block: var block })
             {
@@ -63,7 +84,7 @@ internal static class FolderLedger
                 {
                     throw new CommandFailedException(
                         $"Cannot verify this journal: it starts at block {block.Header.Height}, as after a join from a snapshot.",
-                        "Pass the data folder or the gateway URL of a process that has all blocks.");
+                        "Pass the URL of a gateway, or the data folder of a process that has not joined that way.");
                 }
 
                 isFirst = false;

@@ -20,17 +20,32 @@ internal static class GatewayLedger
         GenesisChoice.Require(genesis, expected);
         ulong head = (await ledger.GetInfoAsync(cancellationToken)).HeadHeight;
         using AuditStore store = new(console);
-        LedgerAudit audit = store.Begin(genesis);
+        LedgerAudit audit = head == 0 || await HasFirstBlockAsync(ledger, cancellationToken)
+            ? store.Begin(genesis)
+            : await new GatewaySnapshot(ledger, cancellationToken).BeginAsync(store, genesis);
         using ProgressLine? progress = ProgressLine.StartCount(console, AuditRun.Label, (long)head, "block");
         return await new AuditRun(audit, turn => FindHandoverAsync(ledger, turn, cancellationToken))
-            .FinishAsync(FetchBlocksAsync(ledger, head, progress, cancellationToken));
+            .FinishAsync(FetchBlocksAsync(ledger, audit.Height, head, progress, cancellationToken));
+    }
+
+    private static async Task<bool> HasFirstBlockAsync(LedgerClient ledger, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ledger.GetBlockAsync(1, cancellationToken);
+            return true;
+        }
+        catch (LedgerApiException ex) when (ex.Code == System.Net.HttpStatusCode.NotFound)
+        {
+            return false;
+        }
     }
 
     private static async IAsyncEnumerable<Block> FetchBlocksAsync(
-        LedgerClient ledger, ulong head, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
+        LedgerClient ledger, ulong after, ulong head, ProgressLine? progress, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Queue<Task<Block>> coming = new();
-        for (ulong fetched = 0, next = 1; fetched < head; fetched++)
+        for (ulong fetched = after, next = after + 1; fetched < head; fetched++)
         {
             while (coming.Count < FetchedAhead && next <= head)
                 coming.Enqueue(ledger.GetBlockAsync(next++, cancellationToken));

@@ -7,11 +7,13 @@ using Walrus.Core;
 using Walrus.Ledger.Networks;
 using Walrus.Ledger.Stores;
 using Walrus.Storage;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Cli.Verification;
 
 /// <summary>
-/// <c>walrus verify ledger DIR|URL</c>: replays a whole ledger and compares it with the checkpoints that its committees signed.
+/// <c>walrus verify ledger DIR|URL</c>: replays a ledger from its genesis, or from the signed snapshot at which its journal begins, and
+/// compares it with the checkpoints that its committees signed.
 /// </summary>
 internal static class VerifyLedgerCommand
 {
@@ -21,7 +23,7 @@ internal static class VerifyLedgerCommand
         Option<string> genesis =
             new("--genesis") { Description = "File with the genesis that the ledger must begin with.", HelpName = "FILE" };
         Command command =
-            new("ledger", "Replays a whole ledger, and checks headers, signatures, certificates, checkpoints and invariants.")
+            new("ledger", "Replays the kept ledger, and checks headers, signatures, certificates, checkpoints and invariants.")
             {
                 source, genesis,
             };
@@ -29,7 +31,7 @@ internal static class VerifyLedgerCommand
         {
             Genesis? expected = parsed.GetValue(genesis) is { } path ? EvidenceFiles.ReadGenesis(path) : null;
             LedgerAuditReport report = await VerifyAsync(console, parsed.GetValue(source)!, expected, cancellationToken);
-            console.Write(new Verdict("The ledger is valid.", ToReport(report)), parsed.WantsJson());
+            console.Write(new Verdict(Summarize(report), ToReport(report)), parsed.WantsJson());
         }));
         return command;
     }
@@ -52,17 +54,26 @@ internal static class VerifyLedgerCommand
         {
             throw new CommandFailedException(ex.Message, "Set TMPDIR (TMP on Windows) to a folder with room for the ledger's state.");
         }
+        catch (JournalPrunedException)
+        {
+            throw new CommandFailedException("The server has pruned its journal during the check.", "Run the command again.");
+        }
         catch (StorageException exception)
         {
             throw new CommandFailedException(exception.Message, "The journal cannot be read to its end. Restore it from a backup.");
         }
     }
 
+    private static string Summarize(LedgerAuditReport report) => report.SnapshotHeight is { } height
+        ? $"The ledger is valid from the signed snapshot at block {height} on. Earlier blocks are no longer kept, and were not replayed."
+        : "The ledger is valid.";
+
     private static FieldReport ToReport(LedgerAuditReport report) => new FieldReport()
         .Add("networkId", report.Network.ToString())
         .Add("height", (long)report.Height)
         .Add("hash", "0x" + report.Hash)
         .Add("epoch", report.Epoch.Value)
+        .Add("snapshotHeight", (long?)report.SnapshotHeight)
         .Add("blocks", (long)report.Blocks)
         .Add("transactions", (long)report.Transactions)
         .Add("epochChanges", (long)report.Turns)

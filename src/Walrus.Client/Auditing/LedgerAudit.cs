@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Walrus.Client.Ledger;
 using Walrus.Core;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
@@ -30,10 +31,14 @@ internal sealed class LedgerAuditException : ProtocolException
 /// <param name="StateHash">The hash of the whole state.</param>
 internal sealed record LedgerAuditReport(
     NetworkId Network, ulong Height, Bytes32 Hash, Epoch Epoch, ulong Blocks, ulong Transactions,
-    ulong Turns, ulong Handovers, ulong? CheckpointHeight, Bytes32 StateHash);
+    ulong Turns, ulong Handovers, ulong? CheckpointHeight, Bytes32 StateHash)
+{
+    /// <summary>The block of the signed snapshot at which the audit began, or null if it began at the genesis.</summary>
+    public ulong? SnapshotHeight { get; init; }
+}
 
 /// <summary>
-/// Replays a whole ledger block by block, and verifies it against the signatures of its committees. Header commitments, transaction
+/// Replays a ledger block by block, and verifies it against the signatures of its committees. Header commitments, transaction
 /// signatures and certificates are checked for each block, and the invariants are checked at the end. It uses neither files nor HTTP.
 /// </summary>
 internal sealed class LedgerAudit
@@ -41,6 +46,7 @@ internal sealed class LedgerAudit
     private readonly CheckedCertificates _certificates;
     private readonly LedgerMachine _machine;
     private readonly Dictionary<ulong, Checkpoint> _expected = [];
+    private readonly ulong? _snapshotHeight;
     private ulong _blocks, _transactions, _turns, _handovers;
     private ulong? _checkpointHeight;
 
@@ -57,6 +63,23 @@ internal sealed class LedgerAudit
     {
         _certificates = new CheckedCertificates(new CertificateVerifier());
         _machine = LedgerMachine.Create(genesis, _certificates, store);
+    }
+
+    /// <summary>Creates an audit that starts at a snapshot, once the hand-overs from the genesis on have proven its signatures.</summary>
+    /// <param name="store">An empty store, or null to keep the state in memory.</param>
+    /// <param name="genesis">The only thing that is trusted.</param>
+    /// <param name="signed">The proof of the snapshot.</param>
+    /// <param name="frames">The snapshot.</param>
+    /// <exception cref="ProtocolException">Something is not what the committees have signed.</exception>
+    internal LedgerAudit(StoreOptions? store, Genesis genesis, SignedSnapshot signed, IEnumerable<ReadOnlyMemory<byte>> frames)
+    {
+        _certificates = new CheckedCertificates(new CertificateVerifier());
+        signed.Verify(genesis, _certificates);
+        _machine = store is null
+            ? LedgerMachine.Restore(genesis, _certificates, signed.Check(frames), out _)
+            : LedgerMachine.Restore(genesis, _certificates, store, signed.Check(frames), out _);
+        _snapshotHeight = Height;
+        _turns = _handovers = (ulong)signed.Handovers.Count;
     }
 
     /// <summary>The height of the last block.</summary>
@@ -113,11 +136,14 @@ internal sealed class LedgerAudit
         _handovers++;
     }
 
-    /// <summary>Registers a checkpoint to verify when its block is applied.</summary>
+    /// <summary>Registers a checkpoint to verify when its block is applied. One that precedes the snapshot is ignored.</summary>
     public void Expect(Checkpoint checkpoint)
     {
         ArgumentNullException.ThrowIfNull(checkpoint);
-        _expected[checkpoint.Header.Height] = checkpoint;
+        if (checkpoint.Header.Height == _snapshotHeight)
+            Check(checkpoint);
+        else if (_snapshotHeight is null || checkpoint.Header.Height > _snapshotHeight)
+            _expected[checkpoint.Header.Height] = checkpoint;
     }
 
     /// <summary>Checks the invariants of the final state and returns the report.</summary>
@@ -130,7 +156,10 @@ internal sealed class LedgerAudit
             throw new LedgerAuditException($"At height {Height} an invariant does not hold: {violated}.");
         return new LedgerAuditReport(
             _machine.Network, Height, _machine.Head.Hash, _machine.Epoch, _blocks, _transactions,
-            _turns, _handovers, _checkpointHeight, _machine.StateHash());
+            _turns, _handovers, _checkpointHeight, _machine.StateHash())
+        {
+            SnapshotHeight = _snapshotHeight,
+        };
     }
 
     private void Check(Checkpoint checkpoint)

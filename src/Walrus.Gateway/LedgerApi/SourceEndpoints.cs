@@ -17,6 +17,7 @@ using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Joining;
 using Walrus.Runtime.Replication.Replica;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Gateway.LedgerApi;
 
@@ -29,6 +30,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
     private readonly LedgerArchive _archive = services.GetRequiredService<LedgerArchive>();
     private readonly LockHistory _locks = services.GetRequiredService<LockHistory>();
     private readonly EpochSnapshots? _snapshots = services.GetService<EpochSnapshots>();
+    private readonly OldestSnapshot _oldest = new(services.GetRequiredService<ILedgerJournal>());
     private readonly ConcurrencyLimiter _downloads = Limiters.Create(running: 2);
     private readonly TimeProvider _time = services.GetRequiredService<NetworkClock>().Underlying;
     private readonly ConcurrencyLimiter _ranges = Limiters.Create(running: 4, waiting: 1000);
@@ -37,7 +39,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
     {
         reads.Map(routes, "/v1/ledger/blocks", BlocksAsync);
         reads.Map(routes, "/v1/ledger/members", (http, _) => reads.TryAnswerAsync(http, LedgerJson.Info));
-        reads.Map(routes, "/v1/ledger/snapshot", (http, _) => SendAsync(http, (_snapshots?.Offer ?? throw NoSnapshot()).Certificate));
+        reads.Map(routes, "/v1/ledger/snapshot", CertificateAsync);
         reads.Map(routes, "/v1/ledger/snapshots/{height}", SnapshotAsync);
         reads.Map(routes, "/v1/ledger/locks", LocksAsync);
     }
@@ -69,17 +71,34 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         return http.OctetsAsync(BcsFormat.ToBytes(value));
     }
 
+    /// <summary>Sends the certificate of the newest snapshot or of the oldest one. A process may have only one of them.</summary>
+    private async Task CertificateAsync(HttpContext http, QueryReader query)
+    {
+        Certificate? newest = _snapshots?.Offer?.Certificate;
+        bool wantsOldest = query.Flag("oldest") == true || newest is null;
+        Certificate? oldest = wantsOldest ? await _oldest.FindCertificateAsync(http.RequestAborted) : null;
+        await SendAsync(http, oldest ?? newest ?? throw NoSnapshot());
+    }
+
     private async Task SnapshotAsync(HttpContext http, QueryReader query)
     {
         ulong height = http.Height();
-        if (_snapshots?.Offer is not { } offer || offer.Summary.Height != height)
+        if (_snapshots?.Offer is { } offer && offer.Summary.Height == height)
+            await SendAsync(http, offer.Summary, _snapshots.ReadAsync(offer.Position, http.RequestAborted));
+        else if (await _oldest.FindCertificateAsync(http.RequestAborted) is { } oldest && SnapshotSummary.Of(oldest).Height == height)
+            await SendAsync(http, SnapshotSummary.Of(oldest), _oldest.ReadAsync(http.RequestAborted));
+        else
             throw NoSnapshot();
+    }
+
+    private async Task SendAsync(HttpContext http, SnapshotSummary summary, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
         using IDisposable pass = EnterDownload();
         LedgerReads.SetHeight(http, reads.Height);
-        (http.Response.ContentType, http.Response.ContentLength) = (WalrusJson.BcsMediaType, (long)offer.Summary.Length);
+        (http.Response.ContentType, http.Response.ContentLength) = (WalrusJson.BcsMediaType, (long)summary.Length);
         if (HttpMethods.IsHead(http.Request.Method))
             return;
-        await foreach (ReadOnlyMemory<byte> piece in _snapshots.ReadAsync(offer.Position, http.RequestAborted))
+        await foreach (ReadOnlyMemory<byte> piece in pieces)
             await http.Response.Body.WriteAsync(piece, http.RequestAborted);
     }
 

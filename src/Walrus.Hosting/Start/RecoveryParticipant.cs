@@ -7,9 +7,9 @@ using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
-using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Founding;
 using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.S3.Catalog;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
@@ -52,8 +52,8 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
     /// <summary>Records on a disk or in memory, which can be read from a position on.</summary>
     private sealed record Source(HeldRecords Held, Func<long, IAsyncEnumerable<ReadOnlyMemory<byte>>> Read)
     {
-        /// <summary>The frames with which a pruned copy begins.</summary>
-        public IAsyncEnumerable<ReadOnlyMemory<byte>> Beginning { get; init; } = AsyncEnumerable.Empty<ReadOnlyMemory<byte>>();
+        /// <summary>The recovery copy that has the records, or null if they are in memory.</summary>
+        public StoredCopy? Copy { get; init; }
 
         public IAsyncEnumerable<JournalRecord> ReadRecords(long from) =>
             Read(from).Select((bytes, index) => new JournalRecord(from + index, bytes));
@@ -97,9 +97,8 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
 
     private static async Task<Source> SourceOfAsync(StoredCopy copy, CancellationToken cancellationToken)
     {
-        KeptJournal kept = await CopiedJournal.ReadAsync(copy, cancellationToken);
-        HeldRecords held = new(From: 0, copy.Mark.Position, copy.Mark.Block) { First = kept.First };
-        return new Source(held, from => copy.ReadJournalAsync(from)) { Beginning = kept.Beginning };
+        HeldRecords held = new(From: 0, copy.Mark.Position, copy.Mark.Block) { First = await copy.GetFirstAsync(cancellationToken) };
+        return new Source(held, from => copy.ReadJournalAsync(from)) { Copy = copy };
     }
 
     private static Source[] SourcesOf(IReadOnlyList<JournalRecord> tail)
@@ -127,41 +126,32 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
         return [.. digests.Distinct()];
     }
 
-    /// <summary>Continues the journal with a source's records, or with its snapshot if the journal ends before that.</summary>
     private static async Task AppendAsync(ILedgerJournal journal, long head, Source source, CancellationToken cancellationToken)
     {
-        bool replaces = source.Held.Replace(head);
-        if (head > 0 && await journal.FindAsync(replaces ? 0 : head - 1, cancellationToken) is { } shared)
+        if (head > 0 && await journal.FindAsync(head - 1, cancellationToken) is { } last)
         {
-            ReadOnlyMemory<byte> own = await source.Read(shared.Position).FirstAsync(cancellationToken);
-            if (!own.Span.SequenceEqual(shared.Bytes.Span))
-                throw new InvalidDataException($"The database's entry {shared.Position} differs from this host's.");
+            ReadOnlyMemory<byte> own = await source.Read(last.Position).FirstAsync(cancellationToken);
+            if (!own.Span.SequenceEqual(last.Bytes.Span))
+                throw new InvalidDataException($"The database's entry {last.Position} differs from this host's.");
         }
 
-        KeptJournal missing = new(source.ReadRecords(head), ILedgerJournal.Whole, source.Beginning);
-        if (replaces)
-        {
-            await RequireSameEpochsAsync(journal, source, cancellationToken);
-            IAsyncEnumerable<JournalRecord> genesis = source.ReadRecords(0).Take(head == 0 ? 1 : 0);
-            missing = new KeptJournal(genesis.Concat(source.ReadRecords(source.Held.First)), source.Held.First, source.Beginning);
-        }
-
+        KeptJournal missing = new(source.ReadRecords(head), ILedgerJournal.Whole, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>());
         await missing.AppendToAsync(journal, static _ => { }, cancellationToken);
     }
 
-    /// <summary>The source has dropped the journal's last records, but its hand-overs still name the block that ended each epoch.</summary>
-    private static async Task RequireSameEpochsAsync(ILedgerJournal journal, Source source, CancellationToken cancellationToken)
+    /// <summary>Continues a journal that ends before a pruned copy begins. Its own records go, as they have on the hosts.</summary>
+    private static async Task ReplaceAsync(ILedgerJournal journal, long head, StoredCopy copy, CancellationToken cancellationToken)
     {
-        ulong end = (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header.Height ?? 0;
-        BlockHeader? signed = await source.Beginning.Part(BeginningPart.Handovers)
-            .Select(static frame => BcsFormat.FromBytes<CommitteeHandover>(frame.Span).Checkpoint.Header)
-            .LastOrDefaultAsync(header => header.Height <= end, cancellationToken);
-        Block? stored = signed is null ? null : await JournalBlocks.FindAsync(journal, signed.Height, cancellationToken);
-        if (stored is not null && stored.Header != signed)
+        await using ILedgerJournal own = copy.OpenJournal();
+        if (await JournalBlocks.FindLastAsync(journal, cancellationToken) is { Header: var last }
+            && !await DroppedBlocks.MayIncludeAsync(own, last, cancellationToken))
         {
             throw new InvalidDataException(
-                $"The database's block {stored.Header.Height} differs from this host's. To give up its history, use an empty database.");
+                $"The database's block {last.Height} is not of this host's ledger. To give up its history, use an empty database.");
         }
+
+        KeptJournal kept = await CopiedJournal.ReadAsync(copy, cancellationToken);
+        await (kept with { Records = kept.Records.Skip(head == 0 ? 0 : 1) }).AppendToAsync(journal, static _ => { }, cancellationToken);
     }
 
     /// <summary>Returns why the records could not be appended, or null.</summary>
@@ -173,7 +163,9 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
             foreach (Source source in sources.OrderBy(static source => source.Held.From))
             {
                 long head = await journal.AcquireWriterAsync(cancellationToken);
-                if (source.Held.Extend(head))
+                if (source.Held.Replace(head))
+                    await ReplaceAsync(journal, head, source.Copy!, cancellationToken);
+                else if (source.Held.Extend(head))
                     await AppendAsync(journal, head, source, cancellationToken);
             }
 
