@@ -15,6 +15,7 @@ using Walrus.Hosting.Options;
 using Walrus.Hosting.Outlook;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Process;
+using Walrus.Hosting.Pruning;
 using Walrus.Hosting.Recovery;
 using Walrus.Hosting.S3;
 using Walrus.Hosting.Serving;
@@ -261,6 +262,7 @@ internal static class WalrusServer
         KeyedAzureClients.Add(builder, options.AzureSettings);
         builder.Services.AddDisks(options, process.Parts);
         builder.Services.AddRecovery(options, process.Parts);
+        builder.Services.AddPruning(options, process.Parts);
         builder.Services.AddDiskOutlook(options, process.Parts);
         builder.Services.AddSingleton(provider => new DeletionWatch(process.Parts.Journal, provider.GetService<ISqlEngine>()));
         builder.Services.AddJob<DeletionWatch>();

@@ -59,6 +59,7 @@ internal static class StatusCommand
             .Add("recovery", status.DescribeRecovery())
             .Add("backup", status.DescribeBackup())
             .Add("ledger", $"epoch {status.Epoch}, block {ledger.Height}, {ledger.LagSeconds} s old{(ledger.IsStalled ? ", stalled" : "")}")
+            .Add("journal", status.DescribeJournal())
             .Add("orderer", ledger.DescribeOrderer())
             .Add("proposer", ledger.Proposer)
             .Add("database", ledger.DescribeDatabase())

@@ -98,6 +98,10 @@ internal sealed record NetworkStatusBody(
             : $"The ledger can be rebuilt without its database. {HumanText.Count(hosts, "host has", "hosts have")} a current copy.";
     }
 
+    /// <summary>Describes the journal, preferably as a process that prunes it sees it. Returns null if no process measures one.</summary>
+    public string? DescribeJournal() => Processes.Select(static process => process.Journal).OfType<JournalBody>()
+        .MaxBy(static journal => (journal.WaitsFor is not null, journal.LimitBytes is not null))?.Describe();
+
     /// <summary>Describes what would be lost with the machine of a PostgreSQL database. Returns null if there is none.</summary>
     public string? DescribeStandby() =>
         Databases is null ? null : string.Join(' ', Databases.Select(database => database.Describe(isNamed: Databases.Length > 1)));
@@ -265,7 +269,8 @@ internal sealed record ProcessStatusBody(
     [OmitNull, Description("Sent only between processes, so that each incident is sent once.")] NoticeBookBody? Notices = null,
     [OmitNull, Description("Sent only between processes. The network's databases include these.")] DatabaseBody[]? Databases = null,
     [OmitNull, Description("Sent only between processes: the nodes that fail its requests.")] DoubtBody[]? Doubts = null,
-    [OmitNull, Description("The faults that development controls keep active in its nodes.")] NodeFaultBody[]? Faults = null)
+    [OmitNull, Description("The faults that development controls keep active in its nodes.")] NodeFaultBody[]? Faults = null,
+    [OmitNull, Description("Absent if its journal cannot be measured, or it runs a release before 2.0.")] JournalBody? Journal = null)
 {
     /// <summary>Calls each process by the name of its resource, unless that name would fit another process too.</summary>
     public static IEnumerable<ProcessStatusBody> NameByResource(IReadOnlyCollection<ProcessStatusBody> processes) =>

@@ -11,7 +11,7 @@ namespace Walrus.Client.Ledger;
 /// <summary>A gateway or storage node from which a ledger is copied. Its responses are not verified.</summary>
 internal sealed class LedgerSource(HttpClient http)
 {
-    /// <summary>The error reason for blocks that predate the snapshot from which the source joined.</summary>
+    /// <summary>The error reason for blocks that predate the snapshot at which the source's journal begins.</summary>
     public const string NotKept = "BLOCK_NOT_KEPT";
 
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);

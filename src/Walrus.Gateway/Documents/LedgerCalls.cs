@@ -112,7 +112,7 @@ internal static class LedgerCalls
                 Parameter.Query("wait", "Seconds to wait for the first block, up to 15.", Schema.Number),
             ],
             Found("BCS: the header of the last block, and a vector of blocks.", Content.Bytes),
-            Missing("The process joined from a later snapshot."), new(429, "Too many blocks are being read.", Content.Error)),
+            Missing("The journal begins at a later snapshot."), new(429, "Too many blocks are being read.", Content.Error)),
         .. Read("/v1/ledger/members", "getMembers", "The same as /v1/ledger/info; storage nodes serve it too",
             [], Found("Epoch, prices, capacity, committees, head.", Content.Json("LedgerInfo"))),
         .. Read("/v1/ledger/snapshot", "getSnapshotCertificate", "The committee's certificate for the newest snapshot",

@@ -13,8 +13,8 @@ using Walrus.Runtime.Replication.Replica;
 namespace Walrus.Gateway.LedgerApi;
 
 /// <summary>
-/// <c>GET /v1/ledger/blocks/{height}</c>: returns a block's header, transactions and events as JSON, or the block itself as BCS. Blocks of
-/// any age are read from the journal, and their events and outcomes from this process's logs.
+/// <c>GET /v1/ledger/blocks/{height}</c>: returns a block's header, transactions and events as JSON, or the block itself as BCS. Blocks
+/// are read from the journal, and their events and outcomes from this process's logs.
 /// </summary>
 internal sealed class BlockEndpoint(
     LedgerReads reads, LedgerReplica replica, LedgerArchive archive, LedgerHistory history, ReceiptBook receipts)
@@ -33,8 +33,11 @@ internal sealed class BlockEndpoint(
             ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many blocks are being read; try again later");
         if (height > reads.Height)
             await replica.RequireCaughtUpAsync(http.RequestAborted);
-        Block block = await archive.FindAsync(height, http.RequestAborted)
-            ?? throw Refusals.Ledger(ErrorStatus.NotFound, "BLOCK_NOT_FOUND", $"there is no block {height} yet");
+        Block block = await archive.FindAsync(height, http.RequestAborted) ?? throw Refusals.Ledger(
+            ErrorStatus.NotFound, "BLOCK_NOT_FOUND",
+            await archive.IsSkippedAsync(height, http.RequestAborted)
+                ? $"this process's journal begins at a snapshot after block {height}"
+                : $"there is no block {height} yet");
 
         BlockBody? body = LedgerReads.WantsBcs(http.Request) ? null : await DescribeAsync(block, http.RequestAborted);
         await LedgerReads.AnswerAsync(http, reads.Height, block, _ => body!);

@@ -16,6 +16,7 @@ using Walrus.Runtime.Nodes;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Joining;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
 
@@ -31,6 +32,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
     private readonly LockHistory _locks = services.GetRequiredService<LockHistory>();
     private readonly EpochSnapshots? _snapshots = services.GetService<EpochSnapshots>();
     private readonly OldestSnapshot _oldest = new(services.GetRequiredService<ILedgerJournal>());
+    private readonly KnownBookmarks? _bookmarks = services.GetService<KnownBookmarks>();
     private readonly ConcurrencyLimiter _downloads = Limiters.Create(running: 2);
     private readonly TimeProvider _time = services.GetRequiredService<NetworkClock>().Underlying;
     private readonly ConcurrencyLimiter _ranges = Limiters.Create(running: 4, waiting: 1000);
@@ -132,6 +134,10 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         BlockHeader head = _replica.Read(static machine => machine.Head.Header);
         ulong to = from > head.Height ? 0 : Math.Min(head.Height, from + (ulong)limit - 1);
         List<Block> blocks = to == 0 ? [] : await ReadAsync(from, to, http.RequestAborted);
+
+        // A request for a block far beyond the head asks only for the head, and tells nothing about its sender.
+        if (from <= head.Height + 1)
+            _bookmarks?.NoteFollower(http.Connection.RemoteIpAddress, from - 1);
         LedgerReads.SetHeight(http, head.Height);
         await http.OctetsAsync(BcsFormat.ToBytes(new BlockRange(head, [.. blocks])));
     }
@@ -157,7 +163,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         try
         {
             return await _archive.ReadAsync(from, to, cancellationToken) ?? throw Refusals.Ledger(
-                ErrorStatus.NotFound, LedgerSource.NotKept, $"this process joined from a snapshot that was taken after block {from}");
+                ErrorStatus.NotFound, LedgerSource.NotKept, $"this process's journal begins at a snapshot after block {from}");
         }
         catch (IOException exception)
         {

@@ -58,6 +58,8 @@ internal sealed class OptionParser(IConfiguration configuration)
             FollowsAnyClock = Get(OptionTable.Dev) == true,
             Peers = Get(OptionTable.Peers),
             EventLogSize = Get(OptionTable.EventLogSize),
+            JournalSize = Get(OptionTable.JournalSize),
+            RefusesSnapshots = Get(OptionTable.JoinFromSnapshot) == false,
             JoinsFromSnapshot = Get(OptionTable.JoinFromSnapshot) ?? (roles == ServerRoles.Node || Get(OptionTable.Ledger) is null),
             ClockCatchUp = Get(OptionTable.ClockCatchUp),
             PublicUrl = Get(OptionTable.PublicUrl),

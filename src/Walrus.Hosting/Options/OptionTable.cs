@@ -15,10 +15,11 @@ using Walrus.Ledger.Founding;
 using Walrus.Node;
 using Walrus.Node.Healing;
 using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.S3;
 using Walrus.S3.Model;
-using static Walrus.Hosting.Options.ValueFormats;
 using Bytes32 = Walrus.Core.Identifiers.Bytes32;
+using static Walrus.Hosting.Options.ValueFormats;
 
 namespace Walrus.Hosting.Options;
 
@@ -110,6 +111,9 @@ internal static class OptionTable
     public static readonly TypedOption<long> EventLogSize = Add(
         "event-log-size", Size(min: 64 << 10), ServerOptions.DefaultEventLogSize,
         "disk space for the ledger's events, and as much for its receipts; the oldest are deleted");
+    public static readonly TypedOption<long> JournalSize = Add(
+        "journal-size", SizeOrUnlimited(min: 16 << 10), JournalLimit.Default,
+        "size above which the ledger's journal drops its oldest blocks, and begins at a signed snapshot");
     public static readonly TypedOption<bool> ClockCatchUp = Add(
         "clock-catch-up", Flag, false, "for one start with --ledger: accept a ledger whose time is ahead of this machine's clock");
     public static readonly TypedOption<StorageKind?> Journal = Optional(

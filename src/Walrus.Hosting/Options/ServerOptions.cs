@@ -10,6 +10,7 @@ using Walrus.Hosting.Tls;
 using Walrus.Ledger.Founding;
 using Walrus.Node;
 using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.S3;
 
 namespace Walrus.Hosting.Options;
@@ -184,6 +185,12 @@ internal sealed record ServerOptions
 
     /// <summary>Whether a new follower begins at a signed snapshot instead of the genesis.</summary>
     internal bool JoinsFromSnapshot { get; init; }
+
+    /// <summary>Whether a follower waits for blocks that nobody offers any more, instead of skipping to a signed snapshot.</summary>
+    internal bool RefusesSnapshots { get; init; }
+
+    /// <summary>The size in bytes above which the journal is pruned.</summary>
+    internal long JournalSize { get; init; } = JournalLimit.Default;
 
     /// <summary>The approximate maximum size in bytes of the ledger's event log, and of its log of receipts.</summary>
     internal long EventLogSize { get; init; } = DefaultEventLogSize;

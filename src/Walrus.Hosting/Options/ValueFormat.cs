@@ -87,6 +87,12 @@ internal static class ValueFormats
         text => Quantity.TryParseSize(text, out long bytes) && bytes >= min && bytes <= max ? bytes : null,
         static bytes => ShowSize(bytes!.Value));
 
+    /// <summary>Parses a size, or the word for no limit, which becomes the largest number.</summary>
+    public static ValueFormat<long?> SizeOrUnlimited(long min) => new(
+        $"{Size(min).Expected}, or unlimited",
+        text => text.Equals("unlimited", StringComparison.OrdinalIgnoreCase) ? long.MaxValue : Size(min).TryParse(text),
+        static bytes => ShowSize(bytes!.Value));
+
     public static ValueFormat<TimeSpan?> Duration(TimeSpan min = default) => new(
         "a duration such as 60s or 1h" + (min > TimeSpan.Zero ? $", at least {ShowDuration(min)}" : ""),
         text => Quantity.TryParseDuration(text, out TimeSpan duration) && duration >= min ? duration : null,

@@ -17,6 +17,9 @@ internal sealed record DiskUser(string Name, string Folder, bool IsNode = false)
 
     /// <summary>The bytes that the renewal of one blob adds to the folder permanently.</summary>
     public int BytesPerRenewal { get; init; }
+
+    /// <summary>Whether those bytes are dropped again, as long as one operator orders the ledger.</summary>
+    public bool IsPruned { get; init; }
 }
 
 /// <summary>
@@ -36,7 +39,9 @@ internal sealed class DiskOutlook(DiskUser[] users, ProcessDisks? listed, Ledger
         if (_disks is null || !working.SequenceEqual(_working))
             (_working, _disks) = (working, GroupByDisk([.. working, .. users]));
         LedgerGrowth growth = replica.Read(machine => LedgerGrowth.Of(machine, clock.GetUtcNow()));
-        return new(Array.ConvertAll(_disks, disk => growth.AddTo(Describe(disk), disk.Sum(static user => user.BytesPerRenewal))));
+        return new(Array.ConvertAll(_disks, disk => growth.AddTo(Describe(disk), disk.Sum(CountLastingBytes))));
+
+        int CountLastingBytes(DiskUser user) => user.IsPruned && !replica.OrdersByCommittee ? 0 : user.BytesPerRenewal;
     }
 
     public bool ShareSpaceWith(string folder)

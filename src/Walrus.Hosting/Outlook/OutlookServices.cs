@@ -11,6 +11,7 @@ using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Protocol.Endpoints;
@@ -54,6 +55,7 @@ internal static class OutlookServices
             new("ledger", StorageFactory.JournalFolder(options))
             {
                 BytesPerRenewal = options.Journal == StorageKind.Local ? LedgerGrowth.JournalBytesPerRenewal : 0,
+                IsPruned = options.JournalSize != JournalLimit.None && !options.IsCluster,
             },
             new("spool", parts.Gateway?.SpoolFolder ?? data),
         ];

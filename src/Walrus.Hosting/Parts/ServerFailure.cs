@@ -44,7 +44,8 @@ internal static class ServerFailure
         bool isLasting = false;
         for (Exception? cause = failure; cause is not null; cause = cause.InnerException)
         {
-            if (IsOfServer(cause))
+            // A process that a pruning has overtaken starts from the journal's new beginning.
+            if (IsOfServer(cause) || cause is JournalPrunedException)
                 return false;
             isLasting |= IsForeseen(cause) || cause is InvalidOperationException or ArgumentException or OrleansConfigurationException;
         }

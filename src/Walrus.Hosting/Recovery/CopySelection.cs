@@ -2,6 +2,7 @@ using Walrus.Hosting.Backups;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
 using Walrus.Runtime.Replication.History;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery;
 
@@ -30,14 +31,15 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
         foreach (StoredCopy copy in withIntactNames.Union(copies))
         {
             List<StoredCopy> outside = [];
-            if (!await TryAsync(copy, async () => outside = await StoredCopy.ListOutsideAsync(ReadJournal(copy), copies)))
+            if (!await TryAsync(copy, async () => outside = await ListOutsideAsync(copy)))
                 continue;
             RequireSameHistory(copy, outside);
             StoredCopy? names = withIntactNames.Except(outside)
                 .Where(static other => other.Mark.Names is not null)
                 .MaxBy(static other => other.Mark.Names!, CopiedNames.ByAge);
             List<StoredCopy> newer = [.. copies.Except(withIntactNames).Where(other => IsNewer(other.Mark.Names, names?.Mark.Names))];
-            return new SelectedCopies(copy, names, await FindStateAsync([.. copies.Except(outside)]), outside, newer);
+            SavedState state = await FindStateAsync([.. copies.Except(outside)], await copy.GetFirstAsync(cancellationToken));
+            return new SelectedCopies(copy, names, state, outside, newer);
         }
 
         throw Restore.Refuse("Every recovery copy on these disks is damaged. Add the server's other disks, or restore a backup.");
@@ -55,21 +57,28 @@ internal sealed class CopySelection(List<StoredCopy> copies, ProgressLog progres
             + "leave its disk out of this command.");
     }
 
-    private IAsyncEnumerable<ReadOnlyMemory<byte>> ReadJournal(StoredCopy copy) => copy.ReadJournalAsync().Select((record, index) =>
+    /// <summary>Verifies a copy's journal and its beginning, and returns the copies that are ahead of it or diverge from it.</summary>
+    private async Task<List<StoredCopy>> ListOutsideAsync(StoredCopy copy)
     {
-        progress.Report($"Verified {index:N0} of {copy.Mark.Position:N0} records in {copy.Folder}", cancellationToken);
-        return record;
-    });
+        await copy.ReadBeginningAsync(cancellationToken).CountAsync(cancellationToken);
+        return await StoredCopy.ListOutsideAsync(copy.ReadKeptAsync(cancellationToken).Select(Report), copies);
 
-    /// <summary>Searches the recovery copies for committee hand-overs and for the newest intact snapshot.</summary>
-    private async Task<SavedState> FindStateAsync(List<StoredCopy> agreeing)
+        JournalRecord Report(JournalRecord record)
+        {
+            progress.Report($"Verified {record.Position:N0} of {copy.Mark.Position:N0} records in {copy.Folder}", cancellationToken);
+            return record;
+        }
+    }
+
+    /// <summary>Searches the recovery copies for committee hand-overs and for the newest intact snapshot after a position.</summary>
+    private async Task<SavedState> FindStateAsync(List<StoredCopy> agreeing, long first)
     {
         List<SavedHandover> handovers = [];
         SavedSnapshot? newest = null;
         foreach (StoredCopy copy in agreeing)
         {
             await TryAsync(copy, async () => handovers.AddRange(await copy.ReadHandoversAsync(cancellationToken)));
-            await TryAsync(copy, async () => newest = await FindSnapshotAsync(copy, after: newest?.Position ?? 0) ?? newest);
+            await TryAsync(copy, async () => newest = await FindSnapshotAsync(copy, after: newest?.Position ?? first) ?? newest);
         }
 
         return new SavedState(newest?.ReadFrames(cancellationToken), [.. handovers.DistinctBy(static handover => handover.Epoch)]);

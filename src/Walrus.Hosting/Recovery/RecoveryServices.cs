@@ -9,6 +9,8 @@ using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Pruning;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery;
 
@@ -50,6 +52,7 @@ internal static class RecoveryServices
         {
             Founding = parts.SealedFounding,
             NoKeysOnDisks = !options.KeepsKeysOnDisks,
+            JournalOptions = LocalJournalOptions.Within(options.JournalSize),
             JournalFolder = options.Journal == StorageKind.Local ? StorageFactory.JournalFolder(options) : null,
         });
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<RunCounter>(provider, options.Data!, parts.LastCopiedRun));
@@ -57,5 +60,6 @@ internal static class RecoveryServices
         if (!options.IsCluster)
             services.AddSingleton<CommitLog>().AddSingleton<ICommitLog>(static provider => provider.GetRequiredService<CommitLog>());
         services.AddJob<RecoveryCopies>();
+        services.AddSingleton<IJournalHolds>(static provider => provider.GetRequiredService<RecoveryCopies>());
     }
 }

@@ -20,7 +20,8 @@ internal sealed class StorageFactory(ServerOptions options)
     /// <exception cref="OptionException">A connection string is malformed.</exception>
     public ILedgerJournal CreateJournal() => options.Journal switch
     {
-        StorageKind.Local => new LocalLedgerJournal(JournalFolder(options), new LocalJournalOptions { IsShared = options.IsCluster }),
+        StorageKind.Local => new LocalLedgerJournal(
+            JournalFolder(options), LocalJournalOptions.Within(options.JournalSize) with { IsShared = options.IsCluster }),
         StorageKind.Postgres => Connect(ServerOptions.PostgresName, () => new PostgresLedgerJournal(options.PostgresConnection!)),
         StorageKind.Azure => new AzureLedgerJournal(CreateLedgerContainer()),
         _ => new MemoryLedgerJournal(),
@@ -74,6 +75,9 @@ internal sealed class StorageFactory(ServerOptions options)
 
     /// <summary>Creates the record of the commits that S3 has seen in a cluster's database.</summary>
     public ILedgerBookmark CreateMarkBookmark() => CreateProcessBookmark("s3-commits", isSynced: false);
+
+    /// <summary>Creates the record of the bookmarks and waits that hold the journal's first block.</summary>
+    public ILedgerBookmark CreatePruningBookmark() => CreateProcessBookmark("pruning", isSynced: false);
 
     private ILedgerBookmark CreateProcessBookmark(string name, bool isSynced = true) =>
         options.Data is { } data && options.Journal != StorageKind.Memory

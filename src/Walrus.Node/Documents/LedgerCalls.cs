@@ -21,7 +21,7 @@ internal static class LedgerCalls
                 Number("limit", "Maximum number of blocks, up to 1,000."),
                 Number("wait", "Seconds to wait for the first block, up to 15."),
             ],
-            Bytes("The header of the last block, and a vector of blocks."), Refused(404, "The node joined from a later snapshot."), Busy),
+            Bytes("The header of the last block, and a vector of blocks."), Refused(404, "Its journal begins at a later block."), Busy),
         .. Ledger("members", "getMembers", "Get the committee and the addresses of its nodes",
             [], new Answer(200, "The same as a gateway's /v1/ledger/info.", Content.Json(new Schema("""{"type":"object"}""")))),
         .. Ledger("genesis", "getGenesis", "Get the genesis", [], Bytes("The genesis.")),

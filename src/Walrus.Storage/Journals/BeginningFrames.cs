@@ -9,11 +9,11 @@ internal enum BeginningPart : byte
     /// <summary>One frame for each committee hand-over, in BCS, from the first epoch to the one that the first block ends.</summary>
     Handovers = 2,
 
-    /// <summary>The frames of the ledger's snapshot after the first block.</summary>
-    Snapshot = 3,
-
     /// <summary>The transactions of dropped blocks that prove locks.</summary>
-    Evidence = 4,
+    Evidence = 3,
+
+    /// <summary>The frames of the ledger's snapshot after the first block.</summary>
+    Snapshot = 4,
 }
 
 /// <summary>Writes and reads the frames of a journal's beginning. The first byte of each frame names its part.</summary>

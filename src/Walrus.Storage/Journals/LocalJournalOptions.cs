@@ -5,8 +5,10 @@ namespace Walrus.Storage.Journals;
 /// <summary>Settings of a <see cref="LocalLedgerJournal"/>.</summary>
 internal sealed record LocalJournalOptions
 {
+    private const long DefaultSegmentBytes = 64 << 20;
+
     /// <summary>A new segment file is started once the current one has reached this many bytes (64 MiB).</summary>
-    public long SegmentBytes { get; init; } = 64 << 20;
+    public long SegmentBytes { get; init; } = DefaultSegmentBytes;
 
     /// <summary>
     /// Whether other processes may write the journal after this one stops ordering the ledger. If false, this process keeps the folder
@@ -22,4 +24,7 @@ internal sealed record LocalJournalOptions
 
     /// <summary>Generates the id of a new journal. The default uses the operating system's random number generator.</summary>
     public Func<Guid> NewId { get; init; } = () => new Guid(RandomNumberGenerator.GetBytes(16));
+
+    /// <summary>Returns the settings for a size limit. Only whole segments are deleted, so they must be much smaller than that.</summary>
+    public static LocalJournalOptions Within(long limitBytes) => new() { SegmentBytes = Math.Min(DefaultSegmentBytes, limitBytes / 8) };
 }

@@ -10,15 +10,18 @@ using Walrus.Storage.Snapshots;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Adds the committee hand-overs and a recent snapshot to a recovery copy. Accesses the copy's disk only when there is something new.
+/// Adds the committee hand-overs and a recent snapshot to a recovery copy, and prunes it after the ledger. A copy drops records only when
+/// it has two states to start from: the new beginning, and a later snapshot. Accesses the copy's disk only when there is something new.
 /// </summary>
-internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, CopySource source)
+internal sealed class CopiedState(RecoveryDisk disk, CopyWriter writer, CopySource source)
 {
     private const int BatchBytes = 4 << 20;
 
-    private readonly LocalLedgerSnapshots _snapshots = new(device);
+    private readonly IStorageDevice _device = writer.Device;
+    private readonly LocalLedgerSnapshots _snapshots = new(writer.Device);
     private HashSet<Epoch>? _handovers;
-    private long _considered;
+    private (long Snapshot, long First) _considered;
+    private long _newestCopied;
 
     /// <summary>
     /// Adds the committee hand-overs and the newest snapshot to the recovery copy. Anything newer than the copy's last block is skipped,
@@ -27,25 +30,39 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
     public async Task UpdateAsync(CopyMark mark, CancellationToken cancellationToken)
     {
         await CopyHandoversAsync(mark.Head.Epoch, cancellationToken);
+        long first = await source.Journal.GetFirstAsync(cancellationToken);
+        await UpdateSnapshotAsync(mark, first, cancellationToken);
+        if (_newestCopied > first + 1 && first > await writer.GetFirstAsync(cancellationToken))
+        {
+            ReadPace pace = new(new ScrubOptions { BytesPerEntry = 0, Time = source.Time });
+            await writer.CopyBeginningAsync(first, bytes => pace.KeepAsync(bytes, cancellationToken), cancellationToken);
+        }
+    }
+
+    private async Task UpdateSnapshotAsync(CopyMark mark, long first, CancellationToken cancellationToken)
+    {
         IEnumerable<SavedSnapshot> saved = await source.Snapshots.ListAsync(cancellationToken);
-        if (saved.FirstOrDefault(snapshot => snapshot.Position <= mark.Position) is not { } newest || newest.Position == _considered)
+        SavedSnapshot? newest = saved.FirstOrDefault(snapshot => snapshot.Position <= mark.Position);
+        if (newest is null || (newest.Position, first) == _considered)
             return;
 
         IReadOnlyList<long> copied = await _snapshots.ListAsync(cancellationToken);
-        if (await IsWorthCopyingAsync(newest, copied.DefaultIfEmpty().Max(), cancellationToken)
+        _newestCopied = copied.DefaultIfEmpty().Max();
+        if (await IsWorthCopyingAsync(newest, _newestCopied, first, cancellationToken)
             && await SnapshotFolders.MatchesAsync(await newest.ReadHeaderAsync(cancellationToken), source.Journal, cancellationToken))
         {
             await CopySnapshotAsync(newest, cancellationToken);
+            _newestCopied = newest.Position;
             foreach (long older in copied)
-                device.Delete(SnapshotFile.Name(older));
+                _device.Delete(SnapshotFile.Name(older));
         }
 
-        _considered = newest.Position;
+        _considered = (newest.Position, first);
     }
 
     private async Task CopyHandoversAsync(Epoch end, CancellationToken cancellationToken)
     {
-        await using LocalCheckpointStore store = new(device);
+        await using LocalCheckpointStore store = new(_device);
         _handovers ??= [.. store.ListHandovers()];
         if (_handovers.Count + 1 >= end.Value)
             return;
@@ -58,8 +75,10 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
         }
     }
 
-    private async Task<bool> IsWorthCopyingAsync(SavedSnapshot snapshot, long copied, CancellationToken cancellationToken)
+    private async Task<bool> IsWorthCopyingAsync(SavedSnapshot snapshot, long copied, long first, CancellationToken cancellationToken)
     {
+        if (first != ILedgerJournal.Whole && copied <= first + 1)
+            return snapshot.Position > first + 1;
         long transactions = 0;
         await foreach (JournalRecord record in source.Journal.ReadAsync(copied, cancellationToken))
         {
@@ -76,7 +95,7 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
     private async Task CopySnapshotAsync(SavedSnapshot snapshot, CancellationToken cancellationToken)
     {
         await using FileStream original = source.Snapshots.Open(snapshot.Position);
-        device.Delete(SnapshotFile.TemporaryName);
+        _device.Delete(SnapshotFile.TemporaryName);
         disk.RequireRoom(original.Length, mayUseReserve: false);
 
         // Reading the snapshot verifies it. Do that first, so that a damaged snapshot never replaces an intact one in the recovery copy.
@@ -84,19 +103,19 @@ internal sealed class CopiedState(RecoveryDisk disk, IStorageDevice device, Copy
         try
         {
             await WriteTemporaryFileAsync(original, cancellationToken);
-            device.Rename(SnapshotFile.TemporaryName, SnapshotFile.Name(snapshot.Position));
-            device.SyncNames();
+            _device.Rename(SnapshotFile.TemporaryName, SnapshotFile.Name(snapshot.Position));
+            _device.SyncNames();
         }
         finally
         {
-            device.Delete(SnapshotFile.TemporaryName);
+            _device.Delete(SnapshotFile.TemporaryName);
         }
     }
 
     /// <summary>Writes at a limited rate and syncs often, so that the disk stays available for uploads.</summary>
     private async Task WriteTemporaryFileAsync(FileStream original, CancellationToken cancellationToken)
     {
-        using IStorageFile file = device.Create(SnapshotFile.TemporaryName);
+        using IStorageFile file = _device.Create(SnapshotFile.TemporaryName);
         ReadPace pace = new(new ScrubOptions { Time = source.Time });
         byte[] buffer = new byte[Math.Min(BatchBytes, original.Length)];
         while (await original.ReadAsync(buffer, cancellationToken) is > 0 and var count)

@@ -14,7 +14,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
 {
     private RecoveryFolder Folder => disk.Folder;
 
-    /// <summary>Opens the recovery copy for writing. If it is damaged or the operator has discarded it, starts an empty one.</summary>
+    /// <summary>Opens the recovery copy for writing. If it is damaged, outdated or discarded, starts an empty one.</summary>
     /// <exception cref="InvalidDataException">The copy is ahead of the ledger, or diverges from it.</exception>
     public async Task<CopyWriter> OpenAsync(CancellationToken cancellationToken)
     {
@@ -32,6 +32,14 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
         catch (JournalCorruptedException ex) when (ex.File.StartsWith(device.Location, StringComparison.Ordinal))
         {
             SetAsideDamaged(ex.Message);
+            found = null;
+        }
+        catch (JournalPrunedException)
+        {
+            // The copy cannot be continued. Like a damaged one, it is kept until its replacement is complete.
+            LogOutdated(logger, disk.Name);
+            DeleteDamaged();
+            Move(Folder.Damaged);
             found = null;
         }
 
@@ -90,7 +98,7 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
     private async Task<CopyWriter?> TryContinueAsync(IStorageDevice device, StoredCopy? found, CancellationToken cancellationToken)
     {
         CopyMark? mark = found?.FileMark;
-        LocalLedgerJournal journal = new(device);
+        LocalLedgerJournal journal = new(device, source.JournalOptions);
         CopyWriter? writer = null;
         try
         {
@@ -143,6 +151,9 @@ internal sealed partial class CopyFolder(RecoveryDisk disk, CopySource source, I
 
     [LoggerMessage(2, LogLevel.Warning, "A recovery copy with changes that the server lacks was moved to {Folder}. You can delete it.")]
     private static partial void LogSetAside(ILogger logger, string folder);
+
+    [LoggerMessage(6, LogLevel.Information, "The recovery copy on {Disk} ends before the ledger's first block, and is written again.")]
+    private static partial void LogOutdated(ILogger logger, string disk);
 
     [LoggerMessage(4, LogLevel.Warning, "{Failure}")]
     private static partial void LogUnreadable(ILogger logger, string failure);

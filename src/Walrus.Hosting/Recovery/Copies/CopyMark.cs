@@ -2,8 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Blocks;
-using Walrus.Ledger.Networks;
-using Walrus.Runtime.Replication;
 using Walrus.Runtime.Replication.History;
 using Walrus.S3.Catalog;
 using Walrus.S3.Recovery;
@@ -102,14 +100,12 @@ internal sealed record CopyMark(long Position, byte[] Block, DateTimeOffset Time
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, JsonSerializerOptions.Web);
 
-    /// <summary>Returns whether a journal contains all records of this recovery copy.</summary>
+    /// <summary>Returns whether a journal contains all records of this recovery copy, or did before it was pruned.</summary>
     public async Task<bool> IsPartOfAsync(ILedgerJournal journal, CancellationToken cancellationToken)
     {
         if (await journal.GetHeadAsync(cancellationToken) < Position)
             return false;
-        return Head.Height == 0
-            ? await LedgerFounding.FindAsync(journal, cancellationToken) is { } genesis && NetworkId.Of(genesis) == Head.Network
-            : (await JournalBlocks.FindAsync(journal, Head.Height, cancellationToken))?.Header == Head;
+        return await JournalBlocks.HasAsync(journal, Head, cancellationToken);
     }
 
     private sealed record Versioned(int Format);

@@ -2,6 +2,7 @@ using Walrus.Core.Bcs;
 using Walrus.Storage;
 using Walrus.Storage.Bookmarks;
 using Walrus.Storage.Checkpoints;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
@@ -74,6 +75,8 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
     {
         long bytes = 0;
         StoredCopy copy = new(writer.Device, writer.Mark!, changes: []);
+        if (await copy.GetFirstAsync(cancellationToken) is not ILedgerJournal.Whole and var first)
+            position = Math.Max(position, first);
         await foreach (ReadOnlyMemory<byte> record in copy.ReadJournalAsync(position, isUncached: true))
         {
             await pace.KeepAsync(record.Length, cancellationToken);
@@ -102,6 +105,8 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
     private async Task CheckOtherFilesAsync(StoredCopy copy, ReadPace pace, CancellationToken cancellationToken)
     {
         await CheckNamesAsync(copy, pace, cancellationToken);
+        await foreach (ReadOnlyMemory<byte> frame in copy.ReadBeginningAsync(cancellationToken))
+            await pace.KeepAsync(frame.Length, cancellationToken);
         foreach (long snapshot in await copy.Snapshots.ListAsync(cancellationToken))
         {
             await foreach (ReadOnlyMemory<byte> frame in copy.Snapshots.ReadAsync(snapshot, cancellationToken))

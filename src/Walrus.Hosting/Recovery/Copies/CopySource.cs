@@ -15,6 +15,9 @@ internal sealed class CopySource(
     /// <summary>The folder of the journal, or null if it is not local.</summary>
     public string? JournalFolder { get; init; }
 
+    /// <summary>The settings of the copies' journals, whose segments must be as small as the original's.</summary>
+    public LocalJournalOptions JournalOptions { get; init; } = new();
+
     public ICheckpointStore Checkpoints => checkpoints;
 
     public SnapshotFolders Snapshots { get; } = new(data);

@@ -3,13 +3,13 @@ using Walrus.Storage.Devices;
 namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>
-/// Scrubs a recovery copy and updates its snapshot in a separate task, so that this slow work does not delay writes to the copy.
+/// Scrubs and prunes a recovery copy and updates its snapshot in a separate task, so that this slow work does not delay writes to the copy.
 /// </summary>
 internal sealed class CopyUpkeep(RecoveryDisk disk, CopyWriter writer, CopySource source) : IAsyncDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(3);
 
-    private readonly CopiedState _state = new(disk, writer.Device, source);
+    private readonly CopiedState _state = new(disk, writer, source);
     private readonly CopyScrub _scrub = new(writer, source);
     private readonly CancellationTokenSource _closing = new();
     private Task _running = Task.CompletedTask;
@@ -41,6 +41,10 @@ internal sealed class CopyUpkeep(RecoveryDisk disk, CopyWriter writer, CopySourc
             Damage = await _scrub.StepAsync(_closing.Token);
             await _state.UpdateAsync(writer.Mark!, _closing.Token);
             Failure = null;
+        }
+        catch (JournalPrunedException)
+        {
+            // The ledger has been pruned meanwhile, so the next round copies its new beginning.
         }
         catch (Exception exception)
         {

@@ -45,6 +45,8 @@ internal sealed class CopyWriter(
         // Before writing a new copy, check that the whole journal fits. An unfinished copy would only take space away from uploads.
         if (Mark is null && source.JournalFolder is { } original)
             disk.RequireRoom(MeasureJournal(original) - MeasureJournal(device.Location), mayUseReserve: false);
+        if (Mark is null)
+            await SkipDroppedRecordsAsync(point.Place.Position, progress, cancellationToken);
         await CopyJournalAsync(point.Place.Position, progress, cancellationToken);
         CopiedNames? before = Mark?.Names;
         CopiedNames? names = point.Names is ({ } log, { } copied)
@@ -59,9 +61,62 @@ internal sealed class CopyWriter(
 
     public bool Has(RecoveryPoint point) => Mark is { } last && last.Stamp == point.Stamp && last.Position >= point.NeededPosition;
 
+    public ValueTask<long> GetFirstAsync(CancellationToken cancellationToken) => journal.GetFirstAsync(cancellationToken);
+
+    /// <summary>Gives the copy the ledger's beginning, which drops the copy's older records. Appends may continue meanwhile.</summary>
+    /// <param name="first">The ledger's first position.</param>
+    /// <param name="copied">Called with the length of each frame, before it is written.</param>
+    /// <param name="cancellationToken">Leaves the copy as it was.</param>
+    public async Task CopyBeginningAsync(long first, Func<int, ValueTask> copied, CancellationToken cancellationToken)
+    {
+        JournalRecord record = await source.Journal.FindAsync(first, cancellationToken)
+            ?? throw new IOException($"The ledger's journal no longer has record {first}.");
+        disk.RequireMounted();
+        await journal.BeginAtAsync(record, ReadAsync(), cancellationToken);
+
+        async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync()
+        {
+            long written = 0;
+            await foreach (ReadOnlyMemory<byte> frame in source.Journal.ReadBeginningAsync(first, cancellationToken))
+            {
+                written += frame.Length;
+                if (written >= BatchBytes)
+                {
+                    // A marked copy gets the space back, so it may use the reserve.
+                    disk.RequireRoom(written, mayUseReserve: Mark is not null);
+                    written = 0;
+                }
+
+                await copied(frame.Length);
+                yield return frame;
+            }
+        }
+    }
+
     public ValueTask DisposeAsync() => journal.DisposeAsync();
 
-    private static long MeasureJournal(string folder) => new DirectoryInfo(folder).GetFiles("*.journal").Sum(static file => file.Length);
+    private static long MeasureJournal(string folder) =>
+        new DirectoryInfo(folder).GetFiles().Where(static file => file.Extension is ".journal" or BeginningFile.Suffix)
+            .Sum(static file => file.Length);
+
+    /// <summary>Starts a new copy of a pruned journal at its beginning.</summary>
+    private async Task SkipDroppedRecordsAsync(long end, Action progress, CancellationToken cancellationToken)
+    {
+        long head = await journal.GetHeadAsync(cancellationToken), first = await source.Journal.GetFirstAsync(cancellationToken);
+        if (first == ILedgerJournal.Whole || head > first)
+            return;
+        if (end <= first)
+            throw new IOException("This process has not reached the first block of the ledger's journal.");
+        if (head == 0)
+            await journal.AppendAsync(0, [(await source.Journal.FindAsync(0, cancellationToken))!.Value.Bytes], cancellationToken);
+        await CopyBeginningAsync(first, Report, cancellationToken);
+
+        ValueTask Report(int bytes)
+        {
+            progress();
+            return ValueTask.CompletedTask;
+        }
+    }
 
     private async Task CopyJournalAsync(long end, Action progress, CancellationToken cancellationToken)
     {

@@ -168,7 +168,7 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, CommitLog? 
             await writer.WriteAsync(point, _log?.ListKept() ?? [], RecordProgress, cancellationToken);
             return null;
         }
-        catch (InvalidDataException exception)
+        catch (Exception exception) when (exception is InvalidDataException or JournalPrunedException)
         {
             return exception.Message;
         }

@@ -5,6 +5,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Runtime.Nodes;
 using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Jobs;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Hosting.Recovery.Copies;
@@ -15,7 +16,7 @@ namespace Walrus.Hosting.Recovery.Copies;
 /// the requests that wait in the <see cref="CommitLog"/>. Slivers are erased only after a mark has their deletion. Decision 0066 explains
 /// the design.
 /// </summary>
-internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecycleService, IDisposable
+internal sealed partial class RecoveryCopies : IJob, IErasureGate, IJournalHolds, IHostedLifecycleService, IDisposable
 {
     // The wait is long, because a sleeping disk may need most of the shutdown period to spin up.
     private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(8);
@@ -84,6 +85,18 @@ internal sealed partial class RecoveryCopies : IJob, IErasureGate, IHostedLifecy
     public bool AllowsBlock(ulong height) => Allows(place => place.Head.Height >= height);
 
     public bool AllowsEpoch(Epoch epoch) => Allows(place => place.Epoch >= epoch);
+
+    /// <summary>
+    /// Holds the journal until enough copies are current. Each copy keeps its own blocks until it has stored the new beginning, so from
+    /// then on, the state at the new first block is on that many disks at every moment.
+    /// </summary>
+    ValueTask<IReadOnlyList<JournalHold>> IJournalHolds.ListAsync(CancellationToken cancellationToken)
+    {
+        const string Holder = "the recovery copies";
+        ulong[] heights = [.. from copy in _holders ?? [] where copy.IsRecent select copy.Reached?.Place.Head.Height ?? 0];
+        bool areEnough = !IsPromised || heights.Length >= Math.Min(Wanted, _disks.CountNeededCopies(Shards));
+        return new([.. (areEnough ? heights : [0]).Select(static height => new JournalHold(Holder, height))]);
+    }
 
     public async Task<StepResult> StepAsync(CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
 using Walrus.S3.Recovery;
@@ -78,16 +79,24 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark fileMark, List<
         return [.. copies.OrderByDescending(static copy => (copy.Mark.Position, copy.Mark.Stamp, copy.Mark.Time))];
     }
 
-    /// <summary>Reads a whole journal, and returns the recovery copies that are ahead of it or diverge from it.</summary>
-    public static async Task<List<StoredCopy>> ListOutsideAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> records, List<StoredCopy> copies)
+    /// <summary>
+    /// Reads all that a journal keeps, and returns the recovery copies that are ahead of it or diverge from it. A copy that ends before the
+    /// first block of a pruned journal is not among them. The next start compares it with the hand-overs.
+    /// </summary>
+    public static async Task<List<StoredCopy>> ListOutsideAsync(IAsyncEnumerable<JournalRecord> records, List<StoredCopy> copies)
     {
         var unseen = copies.Select(static copy => copy.Mark.Head).Where(static head => head.Height > 0).ToHashSet();
         long length = 0;
-        await foreach (ReadOnlyMemory<byte> record in records)
+        await foreach (JournalRecord record in records)
         {
-            if (BlockOutline.Of(record) is { } block)
-                unseen.Remove(block.Header);
-            length++;
+            if (BlockOutline.Of(record.Bytes) is { Header: var block })
+            {
+                unseen.Remove(block);
+                if (record.Position > length)
+                    unseen.RemoveWhere(head => head.Height < block.Height && head.Network == block.Network);
+            }
+
+            length = record.Position + 1;
         }
 
         return copies.FindAll(copy => copy.Mark.Position > length || unseen.Contains(copy.Mark.Head));
@@ -95,6 +104,37 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark fileMark, List<
 
     public string Describe() => $"the recovery copy in {Folder}, which ends at block {Mark.Head.Height} on {Mark.Time:u}";
 
+    /// <summary>Opens the journal in the copy's files for reading. It lacks the records of the commit log.</summary>
+    public ILedgerJournal OpenJournal() => new LocalLedgerJournal(device);
+
+    /// <inheritdoc cref="ILedgerJournal.GetFirstAsync"/>
+    public async Task<long> GetFirstAsync(CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = OpenJournal();
+        return await journal.GetFirstAsync(cancellationToken);
+    }
+
+    /// <summary>Reads record 0, and the records from the first position on.</summary>
+    /// <exception cref="JournalCorruptedException">A record is damaged or missing.</exception>
+    public async IAsyncEnumerable<JournalRecord> ReadKeptAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        yield return new JournalRecord(0, await ReadJournalAsync().FirstAsync(cancellationToken));
+        long position = await GetFirstAsync(cancellationToken);
+        await foreach (ReadOnlyMemory<byte> record in ReadJournalAsync(position).WithCancellation(cancellationToken))
+            yield return new JournalRecord(position++, record);
+    }
+
+    /// <summary>Reads the frames of the journal's beginning. A whole journal has none.</summary>
+    /// <exception cref="JournalCorruptedException">A frame is damaged or missing.</exception>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal journal = OpenJournal();
+        long first = await journal.GetFirstAsync(cancellationToken);
+        await foreach (ReadOnlyMemory<byte> frame in journal.ReadBeginningAsync(first, cancellationToken))
+            yield return frame;
+    }
+
+    /// <exception cref="JournalPrunedException">A record is no longer kept.</exception>
     /// <exception cref="JournalCorruptedException">A record is damaged or missing.</exception>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadJournalAsync(long from = 0, bool isUncached = false)
     {

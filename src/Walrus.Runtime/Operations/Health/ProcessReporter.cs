@@ -6,6 +6,7 @@ using Walrus.Runtime.Operations.History;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 
 namespace Walrus.Runtime.Operations.Health;
@@ -55,7 +56,8 @@ internal sealed class ProcessReporter(
     ProcessIdentity identity, HealthRegistry registry, LedgerReplica replica, NetworkClock clock, SpaceMeter meter,
     ProofBook proofs, IncidentLog incidents, RequestEvidence evidence, LocalNodes own,
     JobRegistry? jobs = null, OutlookRegistry? outlook = null, DiskReport? disks = null, LossReport? losses = null,
-    RecoveryReport? recovery = null, ProcessWarnings? warnings = null, NoticeReport? notices = null, DatabaseReport? databases = null)
+    RecoveryReport? recovery = null, ProcessWarnings? warnings = null, NoticeReport? notices = null, DatabaseReport? databases = null,
+    JournalPruner? pruner = null)
 {
     // Every survey fetches the incidents of all processes, so each sends only its newest.
     private const int MaxSentIncidents = 50;
@@ -83,7 +85,8 @@ internal sealed class ProcessReporter(
             [.. incidents.List().Take(MaxSentIncidents)],
             [.. from failure in proofs.List(machine) where failure.Proof.IsRepaired select failure.Node],
             notices?.Describe(), databases?.Describe(), evidence.ListConfirmed(),
-            own.All.Select(static node => node.Fault).OfType<NodeFaultBody>().ToArray() is [_, ..] faults ? faults : null));
+            own.All.Select(static node => node.Fault).OfType<NodeFaultBody>().ToArray() is [_, ..] faults ? faults : null,
+            pruner?.Status));
     }
 
     private JobBody Describe(JobStatus job)

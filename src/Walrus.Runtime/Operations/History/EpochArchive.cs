@@ -1,20 +1,25 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Walrus.Client.Json;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Events;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Replica;
+using Walrus.Storage.Checkpoints;
 
 namespace Walrus.Runtime.Operations.History;
 
 /// <summary>
 /// Reads past epochs of any age from the ledger. An epoch costs one block if the <see cref="EpochIndex"/> has its mark, and otherwise a
-/// binary search of the headers.
+/// binary search of the headers. If the journal has dropped that block, its hand-over has the header, so an epoch is kept as long as its
+/// events are.
 /// </summary>
 internal sealed partial class EpochArchive(
-    LedgerReplica replica, LedgerArchive blocks, LedgerHistory history, EpochIndex index, ILogger<EpochArchive> logger)
+    LedgerReplica replica, LedgerArchive blocks, LedgerHistory history, EpochIndex index, ICheckpointStore checkpoints,
+    ILogger<EpochArchive> logger)
 {
     private const int MaxCached = 256, EventsPerPage = 1000;
     private const ulong MaxEventsBack = 20_000;
@@ -37,6 +42,7 @@ internal sealed partial class EpochArchive(
         // After a restore, a mark may describe a block that the ledger no longer has.
         EpochEnd? end = FindMark(epoch) is { } mark ? await ReadAsync(epoch, mark.Height, mark, cancellationToken) : null;
         end ??= await ReadAsync(epoch, await SearchAsync(epoch, cancellationToken), mark: null, cancellationToken);
+        end ??= await ReadDroppedAsync(epoch, cancellationToken);
         if (_cache.Count >= MaxCached)
             _cache.Clear();
         return end is null ? null : _cache.GetOrAdd(epoch, end);
@@ -101,16 +107,29 @@ internal sealed partial class EpochArchive(
         return low;
     }
 
-    private async Task<EpochEnd?> ReadAsync(uint epoch, ulong height, EpochMark? mark, CancellationToken cancellationToken)
+    private async Task<EpochEnd?> ReadAsync(uint epoch, ulong height, EpochMark? mark, CancellationToken cancellationToken) =>
+        await ReadHeaderAsync(height, cancellationToken) is { } header && header.Epoch.Value == epoch
+            ? await ReadAsync(header, mark, cancellationToken)
+            : null;
+
+    private async Task<EpochEnd?> ReadDroppedAsync(uint epoch, CancellationToken cancellationToken)
     {
-        if (await ReadHeaderAsync(height, cancellationToken) is not { } header || header.Epoch.Value != epoch)
+        if (await checkpoints.FindHandoverAsync(new Epoch(epoch), cancellationToken) is not { } bytes)
             return null;
+        BlockHeader header = BcsFormat.FromBytes<CommitteeHandover>(bytes).Checkpoint.Header;
+        return await blocks.IsSkippedAsync(header.Height, cancellationToken)
+            ? await ReadAsync(header, FindMark(epoch) is { } mark && mark.Height == header.Height ? mark : null, cancellationToken)
+            : null;
+    }
+
+    private async Task<EpochEnd?> ReadAsync(BlockHeader header, EpochMark? mark, CancellationToken cancellationToken)
+    {
         Interlocked.Increment(ref _reads);
-        IReadOnlyList<LedgerEvent> all = await history.OfBlockAsync(height, cancellationToken) ?? [];
+        IReadOnlyList<LedgerEvent> all = await history.OfBlockAsync(header.Height, cancellationToken) ?? [];
         LedgerEvent[] events = [.. all.Where(static item => item.Body is EpochRewardsPaid or ChallengeSettled or ActiveSetUpdated)];
         if (!events.Any(static item => item.Body is EpochRewardsPaid))
             return null;
-        EpochEnd end = new(height, header.TimestampMs, events, mark);
+        EpochEnd end = new(header.Height, header.TimestampMs, events, mark);
         return end.HasBlankMember ? end with { Rounds = await ReadRoundsAsync(events[0].Position, cancellationToken) } : end;
     }
 

@@ -162,6 +162,12 @@ internal sealed class LedgerCopier : BackgroundService
             {
                 Report(contact, exception);
             }
+            catch (LedgerApiException ex) when (ex.Reason == LedgerSource.NotKept)
+            {
+                Report(contact, new IOException(
+                    $"The ledger at {contact.Source.Url} does not keep block {before + 1}. If no member has it either, restart this "
+                    + "process without --join-from-snapshot false, and it continues from a signed snapshot.", ex));
+            }
             catch (Exception ex) when (ex is LedgerApiException or LedgerDivergedException or InvalidDataException)
             {
                 Report(contact, new IOException($"The ledger at {contact.Source.Url} cannot be followed. {ex.Message}", ex));

@@ -1,6 +1,7 @@
 using Walrus.Core.Bcs;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Journals;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Storage.Journals;
 
 namespace Walrus.Runtime.Replication.History;
@@ -17,6 +18,12 @@ internal static class JournalBlocks
         ArgumentNullException.ThrowIfNull(journal);
         return (await LocateAsync(journal, height, cancellation))?.Block;
     }
+
+    /// <summary>Returns whether a block is one of the journal's. One before its first block is compared with what is left.</summary>
+    public static async Task<bool> HasAsync(ILedgerJournal journal, BlockHeader block, CancellationToken cancellationToken) =>
+        await FindAsync(journal, block.Height, cancellationToken) is { } own
+            ? own.Header == block
+            : await DroppedBlocks.MayIncludeAsync(journal, block, cancellationToken);
 
     /// <summary>Returns the block at a height above 0 and its position, or null if the journal does not have it.</summary>
     internal static async Task<(long Position, Block Block)?> LocateAsync(

@@ -50,23 +50,23 @@ internal sealed record JournalBeginning(JournalRecord First, SignedSnapshot Sign
     public IEnumerable<ReadOnlyMemory<byte>> ReadVerified(LedgerFounding founding, CancellationToken cancellationToken)
     {
         Signed.Verify(founding.Genesis, founding.Certificates);
-        return Signed.Check(Snapshot.ToBlockingEnumerable(cancellationToken)).Select((frame, index) => index == 0 ? Place(frame) : frame);
+        return Signed.Check(Snapshot.ToBlockingEnumerable(cancellationToken)).Select(Place);
     }
 
-    /// <summary>Returns the frames to store, which end with the given evidence of locks.</summary>
+    /// <summary>Returns the frames to store, with the given evidence of locks.</summary>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> WriteAsync(
         IAsyncEnumerable<ReadOnlyMemory<byte>> evidence, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         yield return BeginningPart.Certificate.Frame(BcsFormat.ToBytes(Signed.Certificate));
         foreach (CommitteeHandover handover in Signed.Handovers)
             yield return BeginningPart.Handovers.Frame(BcsFormat.ToBytes(handover));
-        await foreach (ReadOnlyMemory<byte> frame in Snapshot.WithCancellation(cancellationToken))
-            yield return BeginningPart.Snapshot.Frame(frame);
         await foreach (ReadOnlyMemory<byte> piece in evidence.WithCancellation(cancellationToken))
             yield return BeginningPart.Evidence.Frame(piece);
+        await foreach (ReadOnlyMemory<byte> frame in Snapshot.Select(Place).WithCancellation(cancellationToken))
+            yield return BeginningPart.Snapshot.Frame(frame);
     }
 
     /// <summary>Replaces the header's fields that nobody has signed. The beginning has every hand-over, so no turn is open.</summary>
-    private ReadOnlyMemory<byte> Place(ReadOnlyMemory<byte> header) => BcsFormat.ToBytes(
-        BcsFormat.FromBytes<SnapshotHeader>(header.Span) with { JournalPosition = (ulong)First.Position + 1, OpenTurns = [] });
+    private ReadOnlyMemory<byte> Place(ReadOnlyMemory<byte> frame, int index) => index > 0 ? frame : BcsFormat.ToBytes(
+        BcsFormat.FromBytes<SnapshotHeader>(frame.Span) with { JournalPosition = (ulong)First.Position + 1, OpenTurns = [] });
 }
