@@ -3,7 +3,6 @@ using Walrus.Core.Bcs;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
-using Walrus.Hosting.Recovery;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
@@ -150,7 +149,7 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
                 $"The database's block {last.Height} is not of this host's ledger. To give up its history, use an empty database.");
         }
 
-        KeptJournal kept = await CopiedJournal.ReadAsync(copy, cancellationToken);
+        KeptJournal kept = await KeptJournal.OfAsync(copy, cancellationToken);
         await (kept with { Records = kept.Records.Skip(head == 0 ? 0 : 1) }).AppendToAsync(journal, static _ => { }, cancellationToken);
     }
 

@@ -19,6 +19,7 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
     private readonly PostgresPool _pool = PostgresPool.Acquire(connectionString);
     private readonly Lock _lock = new();
     private volatile RecordDigest? _newestOfOthers;
+    private long _first;
 
     private delegate IAsyncEnumerable<JournalRecord> Reader(long from, CancellationToken cancellationToken);
 
@@ -132,7 +133,20 @@ internal sealed class GuardedJournal(ILedgerJournal journal, string connectionSt
     public ValueTask WaitForAppendAsync(long position, CancellationToken cancellationToken = default) =>
         journal.WaitForAppendAsync(position, cancellationToken);
 
-    public ValueTask<long> GetFirstAsync(CancellationToken cancellationToken = default) => journal.GetFirstAsync(cancellationToken);
+    /// <summary>Repeats its last answer if the database fails, so that the recovery copies still get the last records.</summary>
+    public async ValueTask<long> GetFirstAsync(CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            long first = await journal.GetFirstAsync(cancellationToken);
+            Volatile.Write(ref _first, first);
+            return first;
+        }
+        catch (IOException) when (Volatile.Read(ref _first) is > 0 and var known)
+        {
+            return known;
+        }
+    }
 
     public ValueTask<long?> MeasureAsync(CancellationToken cancellationToken = default) => journal.MeasureAsync(cancellationToken);
 
