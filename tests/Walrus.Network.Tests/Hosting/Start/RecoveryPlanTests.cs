@@ -22,6 +22,21 @@ public sealed class RecoveryPlanTests
         Assert.Equal(new RecoveredLedger(Block: 52, RestoredEntries: 53, LostBlocks: 0), plan.Ledger);
     }
 
+    [Theory]
+    [InlineData(30, true)]
+    [InlineData(31, false)]
+    public void A_pruned_copy_gives_its_snapshot_to_a_journal_that_lacks_its_first_block(long head, bool isReplaced)
+    {
+        HostAnswer host = Host("node-0", (0, 50));
+        HeldRecords pruned = host.Records[0] with { First = 30 };
+
+        RecoveryPlan plan = Plan(new StoredJournal(head, Block(head - 1), []), host with { Records = [pruned] });
+
+        Assert.Equal(49UL, plan.Ledger!.Block);
+        Assert.Equal(isReplaced, plan.Describe().Any(static line => line.Contains("signed snapshot", StringComparison.Ordinal)));
+        Assert.Equal([0, 30, 49], new long[] { 0, 1, 29, 30, 49, 50 }.Where(pruned.Has));
+    }
+
     [Fact]
     public void Records_that_share_none_with_the_journal_are_lost_only_with_consent()
     {

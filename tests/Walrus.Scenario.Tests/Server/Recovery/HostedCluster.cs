@@ -23,6 +23,9 @@ internal sealed class HostedCluster(string database, int gateways) : IAsyncDispo
 
     public string GatewayRoles { get; set; } = "gateway,s3";
 
+    /// <summary>Further options of every host.</summary>
+    public List<string> Options { get; } = [];
+
     /// <summary>The clock with which each host starts the next time, or null for the right one.</summary>
     public TimeProvider?[] Clocks { get; } = new TimeProvider?[Nodes + gateways];
 
@@ -77,7 +80,7 @@ internal sealed class HostedCluster(string database, int gateways) : IAsyncDispo
         string[] role = host >= Nodes
             ? ["--roles", GatewayRoles, "--gateway-port", $"{PortOf(host)}", "--s3-port", $"{PortOf(host) + 1}"]
             : ["--roles", "node", "--node-port", $"{PortOf(host)}"];
-        return ["--data", DataOf(host), "--bind", "127.0.0.1", "--nodes", $"{Nodes}", "--shards", "10", .. role];
+        return ["--data", DataOf(host), "--bind", "127.0.0.1", "--nodes", $"{Nodes}", "--shards", "10", .. role, .. Options];
     }
 
     public Dictionary<string, string> SettingsOf(int host) => new()
