@@ -172,6 +172,8 @@ internal sealed class ServerProcess : IAsyncDisposable
             await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);
         if (_follower is not null || genesis.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1)))
             await JoinAsync(genesis, time, cancellationToken);
+        if (_follower is not null && LedgerData is { } own && !IsJournalShared)
+            await SkipAheadIfLeftBehindAsync(_follower, own, genesis, time, cancellationToken);
         if (LedgerStore.Of(_options) is AzureLedgerStore azure)
             _inUseMarks.Add(await azure.MarkInUseAsync(time));
         MemberKeys members = new(_keys, genesis) { IsFollower = _follower is not null };
@@ -257,7 +259,8 @@ internal sealed class ServerProcess : IAsyncDisposable
         Following = _follower?.Settings,
         SignedBookmark = new StorageFactory(_options).CreateSignedBookmark(),
         ConfirmedBookmark = new StorageFactory(_options).CreateConfirmedBookmark(),
-        EpochSnapshots = LedgerData is { } data && Parts.Nodes.Count > 0
+        // Nodes sign these snapshots, and a process with a journal of its own needs them to prune it.
+        EpochSnapshots = LedgerData is { } data && (Parts.Nodes.Count > 0 || !IsJournalShared)
             ? new(new LocalLedgerSnapshots(data.EpochSnapshots), new LocalLedgerSnapshots(data.SnapshotCertificates))
             : null,
         Consensus = PlanConsensus(),
@@ -285,11 +288,12 @@ internal sealed class ServerProcess : IAsyncDisposable
     /// <summary>The folder for the ledger's state, events and snapshots, or null if they are kept in memory.</summary>
     private DataFolder? LedgerData => _options.Journal == StorageKind.Memory ? null : _options.Data;
 
+    private bool IsJournalShared => _options.IsCluster && (_options.Journal != StorageKind.Local || _options.LedgerFolder is not null);
+
     /// <summary>Initializes a replicated journal from a snapshot, if the journal is new and no other process shares it.</summary>
     private async Task JoinAsync(Genesis genesis, TimeProvider time, CancellationToken cancellationToken)
     {
-        bool isShared = _options.IsCluster && (_options.Journal != StorageKind.Local || _options.LedgerFolder is not null);
-        if (!_options.JoinsFromSnapshot || isShared || LedgerData is null || await _journal.GetHeadAsync(cancellationToken) > 1)
+        if (!_options.JoinsFromSnapshot || IsJournalShared || LedgerData is null || await _journal.GetHeadAsync(cancellationToken) > 1)
             return;
         // A follower from an earlier release has snapshots but no journal. It replays the ledger instead, which preserves its events.
         LocalLedgerSnapshots snapshots = new(LedgerData.Snapshots);
@@ -305,6 +309,28 @@ internal sealed class ServerProcess : IAsyncDisposable
         IEnumerable<LedgerSource> contacts =
             _follower?.Reach(genesis, _transport) ?? await join.FindFoundersAsync(_transport, cancellationToken);
         await join.RunAsync(contacts, _transport, cancellationToken);
+    }
+
+    /// <summary>Lets a follower continue from a signed snapshot, if the blocks that it needs next have been pruned everywhere.</summary>
+    private async Task SkipAheadIfLeftBehindAsync(
+        FollowerStart follower, DataFolder data, Genesis genesis, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (_options.RefusesSnapshots || _options.Journal == StorageKind.Azure)
+            return;
+        LedgerFounding founding = new(genesis, new BlsAggregateVerifier());
+        SnapshotJoin join = new(founding, _journal, new LocalLedgerSnapshots(data.Snapshots), _checkpoints, time)
+        {
+            SkipsAhead = true,
+            FollowsAnyClock = _options.FollowsAnyClock || _options.ClockCatchUp,
+            Warn = Console.Error.WriteLine,
+        };
+        LedgerSource[] contacts = [.. follower.Reach(genesis, _transport)];
+        if (!await join.IsLeftBehindAsync(contacts, _transport, cancellationToken)
+            || await join.RunAsync(contacts, _transport, cancellationToken) is not { } first)
+            return;
+        await new SnapshotFolders(data.Root).RollBackAsync(_journal, cancellationToken);
+        await Console.Error.WriteLineAsync(
+            $"Nobody keeps the blocks that this process needs next, so it continues from the signed snapshot of block {first.Height}.");
     }
 
     private ConsensusDependencies PlanConsensus() => new()

@@ -104,12 +104,10 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
         IReadOnlyList<LedgerTrace> traces, ILedgerJournal journal, ulong? committeeHead, DateTimeOffset? restored)
     {
         List<TraceEvidence> compared = [];
-        bool isPruned = await journal.GetFirstAsync(cancellationToken) != ILedgerJournal.Whole;
-        ulong first = isPruned ? await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) : 0;
         foreach (LedgerTrace trace in traces)
         {
             bool isAhead = trace.Last is { } last && !(last.Height > committeeHead)
-                && (!await JournalBlocks.HasAsync(journal, last, cancellationToken) || MayHaveLostBlocks(trace));
+                && !await JournalBlocks.HasAsync(journal, last, cancellationToken);
 
             // A journal that was put back by hand has no time of its restore. Slivers that are ahead of it then count as older than the
             // restore only if the server has a data folder.
@@ -118,9 +116,6 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
         }
 
         return compared;
-
-        // The hand-overs cannot show a restore that went back within one epoch, so a dropped block from before a restore is in doubt.
-        bool MayHaveLostBlocks(LedgerTrace trace) => trace.Last!.Height < first && trace.Time < restored;
     }
 
     private async Task<TraceEvidence> FindOwnerAsync(TraceEvidence found)

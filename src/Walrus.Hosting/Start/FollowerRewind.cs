@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Walrus.Client.Buffers;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
@@ -24,6 +25,7 @@ internal static class FollowerRewind
         if (LedgerStore.OfJournal(options) is not { } store || !await store.HasJournalAsync(cancellationToken))
             return false;
         using FileStream spool = TemporaryFile.Create(options.DataFolder, bufferSize: 1 << 16);
+        long first, frameBytes;
         await using (ILedgerJournal journal = store.OpenJournal())
         {
             if (await JournalBlocks.FindLastAsync(journal, cancellationToken) is not { } last)
@@ -34,7 +36,13 @@ internal static class FollowerRewind
             if (await store.FindUserAsync(cancellationToken) is { } user)
                 throw new OptionException($"--ledger-was-restored: {user}. Stop it first. Nothing was changed.");
             long end = (await JournalBlocks.LocateAsync(journal, shared, cancellationToken))?.Position ?? 0;
-            await SaveAsync(journal, end, spool, cancellationToken);
+            first = end == 0 ? ILedgerJournal.Whole : await journal.GetFirstAsync(cancellationToken);
+            if (first != ILedgerJournal.Whole)
+                await SaveAsync(journal.ReadBeginningAsync(first, cancellationToken), spool, cancellationToken);
+            frameBytes = spool.Length;
+            await SaveAsync(
+                journal.ReadKeptAsync(cancellationToken).TakeWhile(record => record.Position <= end).Select(static record => record.Bytes),
+                spool, cancellationToken);
         }
 
         DateTimeOffset date = await new RestoreDates(options).ChooseAsync(store, time, cancellationToken);
@@ -42,8 +50,15 @@ internal static class FollowerRewind
         // While the clock is behind, the dates of two rewinds differ only in their last digit.
         string aside = string.Create(CultureInfo.InvariantCulture, $"before_{date:yyyyMMddHHmmss_fffffff}");
         await store.BeginRestoreAsync(aside, cancellationToken);
+        IEnumerable<JournalRecord> records =
+            Load(spool, frameBytes, spool.Length).Select((bytes, index) => new JournalRecord(index == 0 ? 0 : first + index - 1, bytes));
         await using (ILedgerJournal journal = store.OpenJournal())
-            await LoadAsync(spool, journal, cancellationToken);
+        {
+            await journal.AcquireWriterAsync(cancellationToken);
+            await new KeptJournal(records.ToAsyncEnumerable(), first, Load(spool, 0, frameBytes).ToAsyncEnumerable())
+                .AppendToAsync(journal, static _ => { }, cancellationToken);
+        }
+
         await store.SaveNoteAsync(new RestoreNote(date), cancellationToken);
         return true;
     }
@@ -67,9 +82,8 @@ internal static class FollowerRewind
             while (shared < upper)
             {
                 ulong middle = upper - (upper - shared) / 2;
-                BlockRange theirs = await contact.GetBlocksAsync(middle, limit: 1, TimeSpan.Zero, cancellationToken);
                 Block? ours = await JournalBlocks.FindAsync(journal, middle, cancellationToken);
-                (shared, upper) = theirs.Blocks.FirstOrDefault()?.Header == ours!.Header ? (middle, upper) : (shared, middle - 1);
+                (shared, upper) = await MayHaveAsync(contact, ours!.Header, cancellationToken) ? (middle, upper) : (shared, middle - 1);
             }
 
             return shared;
@@ -80,28 +94,39 @@ internal static class FollowerRewind
         }
     }
 
-    private static async Task SaveAsync(ILedgerJournal journal, long end, Stream spool, CancellationToken cancellationToken)
+    /// <summary>A block that the contact has pruned cannot be compared, so the search goes on among the later ones.</summary>
+    private static async Task<bool> MayHaveAsync(LedgerSource contact, BlockHeader block, CancellationToken cancellationToken)
     {
-        await foreach (JournalRecord record in journal.ReadAsync(0, cancellationToken))
+        try
         {
-            if (record.Position > end)
-                return;
-            await spool.WriteAsync(BitConverter.GetBytes(record.Bytes.Length), cancellationToken);
-            await spool.WriteAsync(record.Bytes, cancellationToken);
+            BlockRange theirs = await contact.GetBlocksAsync(block.Height, limit: 1, TimeSpan.Zero, cancellationToken);
+            return theirs.Blocks.FirstOrDefault()?.Header == block;
+        }
+        catch (LedgerApiException ex) when (ex.Reason == LedgerSource.NotKept)
+        {
+            return true;
         }
     }
 
-    private static async Task LoadAsync(Stream spool, ILedgerJournal journal, CancellationToken cancellationToken)
+    private static async Task SaveAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, Stream spool, CancellationToken cancellationToken)
     {
-        const int BatchBytes = 4 << 20;
-        long position = await journal.AcquireWriterAsync(cancellationToken);
-        using BinaryReader reader = new(spool);
-        for (spool.Position = 0; spool.Position < spool.Length;)
+        await foreach (ReadOnlyMemory<byte> piece in pieces.WithCancellation(cancellationToken))
         {
-            List<ReadOnlyMemory<byte>> batch = [];
-            for (long end = Math.Min(spool.Position + BatchBytes, spool.Length); spool.Position < end;)
-                batch.Add(reader.ReadBytes(reader.ReadInt32()));
-            position = await journal.AppendAsync(position, batch, cancellationToken);
+            await spool.WriteAsync(BitConverter.GetBytes(piece.Length), cancellationToken);
+            await spool.WriteAsync(piece, cancellationToken);
+        }
+    }
+
+    /// <summary>Reads the pieces in a part of the spool. Another part may be read in between.</summary>
+    private static IEnumerable<ReadOnlyMemory<byte>> Load(Stream spool, long offset, long end)
+    {
+        using BinaryReader reader = new(spool, Encoding.UTF8, leaveOpen: true);
+        while (offset < end)
+        {
+            spool.Position = offset;
+            byte[] piece = reader.ReadBytes(reader.ReadInt32());
+            offset = spool.Position;
+            yield return piece;
         }
     }
 }

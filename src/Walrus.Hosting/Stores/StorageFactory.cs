@@ -21,7 +21,8 @@ internal sealed class StorageFactory(ServerOptions options)
     public ILedgerJournal CreateJournal() => options.Journal switch
     {
         StorageKind.Local => new LocalLedgerJournal(
-            JournalFolder(options), LocalJournalOptions.Within(options.JournalSize) with { IsShared = options.IsCluster }),
+            options.Hardware.Open(JournalFolder(options)),
+            LocalJournalOptions.Within(options.JournalSize) with { IsShared = options.IsCluster }),
         StorageKind.Postgres => Connect(ServerOptions.PostgresName, () => new PostgresLedgerJournal(options.PostgresConnection!)),
         StorageKind.Azure => new AzureLedgerJournal(CreateLedgerContainer()),
         _ => new MemoryLedgerJournal(),

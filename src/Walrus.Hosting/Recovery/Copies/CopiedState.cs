@@ -30,12 +30,26 @@ internal sealed class CopiedState(RecoveryDisk disk, CopyWriter writer, CopySour
     public async Task UpdateAsync(CopyMark mark, CancellationToken cancellationToken)
     {
         await CopyHandoversAsync(mark.Head.Epoch, cancellationToken);
-        long first = await source.Journal.GetFirstAsync(cancellationToken);
+        if (await FindFirstAsync(cancellationToken) is not { } first)
+            return;
         await UpdateSnapshotAsync(mark, first, cancellationToken);
-        if (_newestCopied > first + 1 && first > await writer.GetFirstAsync(cancellationToken))
+        if (_newestCopied > first + 1 && mark.Position > first && first > await writer.GetFirstAsync(cancellationToken))
         {
             ReadPace pace = new(new ScrubOptions { BytesPerEntry = 0, Time = source.Time });
             await writer.CopyBeginningAsync(first, bytes => pace.KeepAsync(bytes, cancellationToken), cancellationToken);
+        }
+    }
+
+    /// <summary>Returns null while the ledger's database is away, which is no fault of this copy.</summary>
+    private async Task<long?> FindFirstAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await source.Journal.GetFirstAsync(cancellationToken);
+        }
+        catch (IOException)
+        {
+            return null;
         }
     }
 

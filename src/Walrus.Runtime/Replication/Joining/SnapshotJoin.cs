@@ -10,6 +10,8 @@ using Walrus.Ledger.Checkpoints;
 using Walrus.Ledger.Journals;
 using Walrus.Runtime.Consensus;
 using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Snapshots;
@@ -18,7 +20,8 @@ namespace Walrus.Runtime.Replication.Joining;
 
 /// <summary>
 /// Initializes a new operator's ledger from a snapshot that the committee has signed, trusting only the genesis. It writes everything that
-/// a normal startup needs: the hand-overs, one snapshot, and a journal with the genesis and the snapshot's block.
+/// a normal startup needs: the hand-overs, one snapshot, and a journal with the genesis and the snapshot's block. A follower whose
+/// next block nobody keeps any more skips ahead in the same way.
 /// </summary>
 internal sealed class SnapshotJoin(
     LedgerFounding founding, ILedgerJournal journal, ILedgerSnapshots snapshots, ICheckpointStore checkpoints, TimeProvider time)
@@ -32,6 +35,9 @@ internal sealed class SnapshotJoin(
 
     /// <summary>Receives the reason why an offered snapshot was rejected.</summary>
     public Action<string> Warn { get; init; } = static _ => { };
+
+    /// <summary>Whether the snapshot becomes the journal's beginning, and so replaces the blocks that the journal has.</summary>
+    public bool SkipsAhead { get; init; }
 
     public PeerAddresses Peers { get; init; } = new(null);
 
@@ -68,6 +74,30 @@ internal sealed class SnapshotJoin(
         }
     }
 
+    /// <summary>Returns whether a contact no longer keeps the journal's next block, and no other source that responds has it.</summary>
+    public async Task<bool> IsLeftBehindAsync(
+        IEnumerable<LedgerSource> contacts, IStorageNodeConnector nodes, CancellationToken cancellationToken)
+    {
+        ulong next = await FindHeightAsync(cancellationToken) + 1;
+        LedgerSource[] first = [.. contacts];
+        bool?[] answers = await AskAsync(first);
+        if (answers.Contains(true) || Array.IndexOf(answers, false) is not (>= 0 and var pruned))
+            return false;
+        try
+        {
+            IEnumerable<LedgerMember> members = (await first[pruned].GetMembersAsync(cancellationToken)).Take(MaxMembers);
+            return !(await AskAsync(members.Select(node => LedgerSource.OfNode(nodes, node.Url, node.NetworkKey)))).Contains(true);
+        }
+        catch (LedgerApiException)
+        {
+            // The copier reports a contact that has stopped responding.
+            return false;
+        }
+
+        Task<bool?[]> AskAsync(IEnumerable<LedgerSource> sources) =>
+            Task.WhenAll(sources.Select(source => KeepsAsync(source, next, cancellationToken)));
+    }
+
     /// <summary>
     /// Tries each contact, and some of the members that it lists. Returns the header of the snapshot's block, or null if none offers a
     /// snapshot.
@@ -97,6 +127,25 @@ internal sealed class SnapshotJoin(
         }
 
         return null;
+    }
+
+    private async Task<ulong> FindHeightAsync(CancellationToken cancellationToken) =>
+        (await JournalBlocks.FindLastAsync(journal, cancellationToken))?.Header.Height ?? 0;
+
+    /// <summary>Returns whether a source can supply the blocks from a height on, or null if it does not say.</summary>
+    private async Task<bool?> KeepsAsync(LedgerSource source, ulong height, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = new(FounderWait, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            await source.GetBlocksAsync(height, limit: 1, TimeSpan.Zero, either.Token);
+            return true;
+        }
+        catch (Exception ex) when (ex is LedgerApiException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            return ex is LedgerApiException { Reason: LedgerSource.NotKept } ? false : null;
+        }
     }
 
     private async Task<BlockHeader?> TryJoinAsync(LedgerSource source, CancellationToken cancellationToken)
@@ -133,6 +182,8 @@ internal sealed class SnapshotJoin(
         if (!FollowsAnyClock && head.TimestampMs > (ulong)(time.GetUtcNow() + GuardedClock.Tolerance).ToUnixTimeMilliseconds())
             throw new InvalidDataException("It is dated ahead of this machine's clock.");
 
+        if (SkipsAhead)
+            return await SkipAheadAsync(source, certificate, handovers, cancellationToken);
         byte[] block = await DownloadAsync(source, summary, cancellationToken);
         foreach (CommitteeHandover handover in handovers)
             await checkpoints.PutHandoverAsync(handover.Checkpoint.Header.Epoch, BcsFormat.ToBytes(handover));
@@ -141,6 +192,31 @@ internal sealed class SnapshotJoin(
         await founding.FoundAsync(journal, cancellationToken);
         await journal.AppendAsync(EpochSnapshots.JoinedPosition - 1, [BcsFormat.ToBytes(entry)], cancellationToken);
         return head;
+    }
+
+    /// <summary>Streams the snapshot into the journal, which stays as it was if the hash does not match.</summary>
+    private async Task<BlockHeader> SkipAheadAsync(
+        LedgerSource source, Certificate certificate, List<CommitteeHandover> handovers, CancellationToken cancellationToken)
+    {
+        SnapshotSummary summary = SnapshotSummary.Of(certificate);
+        if (summary.Height <= await FindHeightAsync(cancellationToken))
+            throw new InvalidDataException("It is not after this process's last block.");
+        using HttpResponseMessage answer = await source.OpenSnapshotAsync(summary.Height, cancellationToken);
+        await using IAsyncEnumerator<byte[]> frames = ReadFramesAsync(await answer.Content.ReadAsStreamAsync(cancellationToken), summary)
+            .GetAsyncEnumerator(cancellationToken);
+        Block block = BcsFormat.FromBytes<Block>(await frames.MoveNextAsync() ? frames.Current : []);
+        long position = Math.Max(await journal.AcquireWriterAsync(cancellationToken), ILedgerJournal.Whole + 1);
+        JournalRecord first = new(position, BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Appended(block)));
+        JournalBeginning beginning = new(first, new SignedSnapshot(block, certificate, handovers), ReadRestAsync());
+        await journal.BeginAtAsync(
+            first, beginning.WriteAsync(AsyncEnumerable.Empty<ReadOnlyMemory<byte>>(), cancellationToken), cancellationToken);
+        return block.Header;
+
+        async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadRestAsync()
+        {
+            while (await frames.MoveNextAsync())
+                yield return frames.Current;
+        }
     }
 
     /// <summary>Streams the snapshot to the store, which discards it if the hash does not match. Returns the snapshot's block.</summary>

@@ -41,7 +41,7 @@ internal sealed partial class JournalPruner(
     private bool _hasSeenOlderRelease;
     private (long Newer, TimeSpan Age, string Reason)? _failure;
 
-    public JobOptions Options { get; } = new("journal_pruning") { StartsAtOnce = true };
+    public JobOptions Options { get; } = new("journal_pruning") { StartsAtOnce = true, MaxBackoffPeriods = 1 };
 
     public TimeSpan Period => TimeSpan.FromMinutes(1);
 
@@ -50,7 +50,7 @@ internal sealed partial class JournalPruner(
 
     public string? Progress => Status?.Describe();
 
-    public bool IsOutage(Exception failure) => failure is IOException or JournalPrunedException;
+    private bool IsBounded => limit.Bytes != JournalLimit.None && journal.CanPrune && !replica.OrdersByCommittee;
 
     public Task<StepResult> StepAsync(CancellationToken cancellationToken) => RunAsync(isSettling: false, cancellationToken);
 
@@ -58,9 +58,25 @@ internal sealed partial class JournalPruner(
 
     private async Task<StepResult> RunAsync(bool isSettling, CancellationToken cancellationToken)
     {
+        try
+        {
+            string? wait = await DecideAsync(isSettling, cancellationToken);
+            return StepResult.FailedIf(wait is null ? null : _failure?.Reason ?? ExplainDelay(wait));
+        }
+        catch (IOException exception)
+        {
+            // An absent database and a full disk have problems of their own, so this one is reported only if it lasts.
+            LogPostponed(logger, exception.Message);
+            return StepResult.FailedIf(ExplainDelay($"the end of a failure: {exception.Message.TrimEnd('.')}"));
+        }
+    }
+
+    /// <summary>Prunes the journal if that is due and allowed. Returns what a pruning that is due waits for.</summary>
+    private async Task<string?> DecideAsync(bool isSettling, CancellationToken cancellationToken)
+    {
         if (_countedAt is null)
             await BeginAsync(cancellationToken);
-        bool isDue = await MeasureAsync(cancellationToken) > limit.Bytes && journal.CanPrune && !replica.OrdersByCommittee;
+        bool isDue = await MeasureAsync(cancellationToken) > limit.Bytes && IsBounded;
         bool isUpgraded = CountTime(isDue);
         string? wait = !isDue || mover is null ? null
             : !isUpgraded || bookmarks.Age < Probation ? $"every process to have run release {OfPruning} for seven days"
@@ -75,7 +91,7 @@ internal sealed partial class JournalPruner(
             _savedAt = bookmarks.Age;
         }
 
-        return StepResult.FailedIf(wait is null ? null : _failure?.Reason ?? ExplainDelay(wait));
+        return wait;
     }
 
     private async Task BeginAsync(CancellationToken cancellationToken)
@@ -93,9 +109,8 @@ internal sealed partial class JournalPruner(
     {
         if (await journal.MeasureAsync(cancellationToken) is not { } bytes)
             return null;
-        bool isBounded = limit.Bytes != JournalLimit.None && journal.CanPrune && !replica.OrdersByCommittee;
         ulong first = await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken);
-        Status = new JournalBody(bytes, isBounded ? limit.Bytes : null, first, Status?.WaitsFor);
+        Status = new JournalBody(bytes, IsBounded ? limit.Bytes : null, first, Status?.WaitsFor);
         return bytes;
     }
 
@@ -177,4 +192,7 @@ internal sealed partial class JournalPruner(
 
     [LoggerMessage(1, LogLevel.Information, "The ledger's journal has dropped its oldest blocks, and now begins with block {Height}.")]
     private static partial void LogPruned(ILogger logger, ulong height);
+
+    [LoggerMessage(2, LogLevel.Debug, "The ledger's journal is measured again later. {Cause}")]
+    private static partial void LogPostponed(ILogger logger, string cause);
 }

@@ -25,10 +25,10 @@ internal sealed class TwoOperators : IAsyncDisposable
 
     public string GatewayUrl => $"http://127.0.0.1:{Ports.Gateway}";
 
-    public static async Task<TwoOperators> StartAsync()
+    public static async Task<TwoOperators> StartAsync(params string[] options)
     {
         TwoOperators operators = new();
-        await operators.StartFounderAsync();
+        await operators.StartFounderAsync(options);
         byte[] genesis = BcsFormat.ToBytes(await new LedgerClient(operators.Founder.Gateway).GetGenesisAsync());
         await File.WriteAllBytesAsync(operators.GenesisFile, genesis);
         return operators;

@@ -47,7 +47,7 @@ internal sealed class LongLedger : IAsyncDisposable
     {
         await Founding.FoundAsync(_journal, CancellationToken.None);
         await using CopyWriter copy = await new CopyFolder(_disk, _source, NullLogger.Instance).OpenAsync(CancellationToken.None);
-        CopiedState state = new(_disk, copy.Device, _source);
+        CopiedState state = new(_disk, copy, _source);
         for (int epoch = 1; epoch <= epochs; epoch++)
         {
             if (epoch > 1)

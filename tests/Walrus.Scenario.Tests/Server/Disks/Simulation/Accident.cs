@@ -51,6 +51,12 @@ public enum Accident
     /// <summary>Users put files that go to segments, while snapshots free the earlier ones for reuse. Then the power fails.</summary>
     Stream,
 
+    /// <summary>
+    /// The power fails while the journal or a recovery copy is pruned, and the newest snapshots are damaged. A run that includes this
+    /// scenario has a small limit for its journal from the start.
+    /// </summary>
+    Pruning,
+
     /// <summary>All disks are lost, which ends the simulation.</summary>
     TotalLoss,
 }

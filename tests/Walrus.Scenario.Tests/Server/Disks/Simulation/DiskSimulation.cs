@@ -30,7 +30,10 @@ internal sealed partial class DiskSimulation : IAsyncDisposable
     {
         _story = new Story(seed);
         _story.Tell($"{layout}");
-        _site = new SimulatedSite(layout, (accidents.Contains(Accident.Crowding) ? CrowdedBytes : SpaciousBytes) / layout.Disks);
+        _site = new SimulatedSite(layout, (accidents.Contains(Accident.Crowding) ? CrowdedBytes : SpaciousBytes) / layout.Disks)
+        {
+            HasSmallJournal = accidents.Contains(Accident.Pruning),
+        };
         _users = new Workload(_site, seed, usesAllEncodings: accidents.Contains(Accident.Convert));
         _auditor = new Auditor(_site, _users, _story);
     }
@@ -106,6 +109,7 @@ internal sealed partial class DiskSimulation : IAsyncDisposable
         Accident.DiskReturns => ReturnAsync(PickDisks(1)[0]),
         Accident.Stream => StreamAsync(PickDisks(1)[0]),
         Accident.ClockLeaps => LeapAsync(PickDisks(1)[0]),
+        Accident.Pruning => PruneAsync(PickDisks(1)[0]),
         Accident.Convert => ConvertAsync(),
         Accident.Crowding => CrowdAsync(percent: _story.Pick(60, 85, 90)),
         _ => PassTimeAsync(),

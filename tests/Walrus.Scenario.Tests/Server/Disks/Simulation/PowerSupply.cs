@@ -14,12 +14,25 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Stack<Overwritten>> _unsynced = [];
     private volatile SleepingDisk? _sleeping;
-    private bool _isCut;
+    private Func<string, DeviceOperationKind, bool>? _cutsAt;
+    private volatile bool _isCut;
 
     /// <summary>What a file had before a write: its length, and the bytes that the write has replaced.</summary>
     private sealed record Overwritten(long Length, long Offset, byte[] Bytes);
 
     public TimeSpan HangTimeout => disks.HangTimeout;
+
+    /// <summary>A folder outside the disks that shares their power from the next start on, or null.</summary>
+    public string? AlsoFeeds { get; set; }
+
+    public bool IsCut => _isCut;
+
+    /// <summary>Cuts the power just before the first change that matches, given its file's path and its kind.</summary>
+    public void CutAt(Func<string, DeviceOperationKind, bool> matches)
+    {
+        lock (_lock)
+            _cutsAt = matches;
+    }
 
     /// <summary>Makes the disk's next write of slivers take this long. Its other changes then wait too.</summary>
     public void SpinDown(SimulatedDisk disk, TimeSpan spinUp) => _sleeping = new SleepingDisk(disk.Folder, spinUp);
@@ -42,14 +55,16 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
             foreach ((string path, Stack<Overwritten> writes) in _unsynced.Where(file => _isCut && File.Exists(file.Key)))
                 TakeBack(path, writes);
             _unsynced.Clear();
-            _isCut = false;
+            (_isCut, _cutsAt) = (false, null);
         }
     }
 
     public IStorageDevice Open(string folder)
     {
         IStorageDevice device = disks.Open(folder);
-        return device is SimulatedDevice ? new FaultyDevice(device, call => Observe(Path.Combine(folder, call.File), call)) : device;
+        return device is SimulatedDevice || folder == AlsoFeeds
+            ? new FaultyDevice(device, call => Observe(Path.Combine(folder, call.File), call))
+            : device;
     }
 
     public Mount FindMount(string folder) => disks.FindMount(folder);
@@ -84,6 +99,7 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
         _sleeping?.Delay(path);
         lock (_lock)
         {
+            _isCut = _isCut || _cutsAt?.Invoke(path, call.Kind) == true;
             if (_isCut)
                 return new DeviceFault(DeviceFaultKind.Error);
 

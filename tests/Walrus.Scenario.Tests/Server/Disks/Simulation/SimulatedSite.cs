@@ -4,6 +4,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Hosting.Parts;
 using Walrus.Network.Support.Server;
 using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Scenario.Tests.Server.Recovery;
 
@@ -36,6 +37,12 @@ internal sealed class SimulatedSite : IAsyncDisposable
     public SimulatedDisks Hardware { get; }
 
     public PowerSupply Power { get; }
+
+    /// <summary>Whether the journal's limit is so small that a few epochs exceed it.</summary>
+    public bool HasSmallJournal { get; init; }
+
+    /// <summary>Keeps the server from pruning its journal at a moment that the simulation has not chosen.</summary>
+    public JournalBrake Brake { get; } = new();
 
     public WallClock Clock { get; } = new();
 
@@ -86,7 +93,9 @@ internal sealed class SimulatedSite : IAsyncDisposable
         // Create the network in production mode first. It keeps the production rules when it is restarted in development mode.
         _server ??= await HostedServer.StartAsync(ListArguments(isDevelopment: false), environment: null, time: Clock, hardware: Power);
         await StopAsync();
-        _server = await HostedServer.StartAsync([.. ListArguments(), .. options], environment: null, time: Clock, hardware: Power);
+        _server = await HostedServer.StartAsync(
+            [.. ListArguments(), .. options], environment: null, services => services.AddSingleton<IJournalHolds>(Brake), Clock,
+            hardware: Power);
     }
 
     /// <summary>Restarts the server. Returns its error message if it refuses to start, or null if it starts.</summary>
@@ -176,6 +185,7 @@ internal sealed class SimulatedSite : IAsyncDisposable
         "--dev", $"{isDevelopment}", "--convert-to-dev", $"{isDevelopment}",
         "--nodes", $"{Layout.Nodes}", "--shards", $"{Layout.Shards}",
         "--keys-on-disks", "true", .. SimulatedDisks.Option(Listed),
+        .. HasSmallJournal ? ["--journal-size", "16KiB"] : Array.Empty<string>(),
     ];
 
     private async Task RunAsync(params string[] command) => (await RecoveryChecks.RunAsync([.. command, .. ListArguments()])).Succeeded();

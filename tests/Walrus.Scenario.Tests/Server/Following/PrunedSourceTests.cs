@@ -1,0 +1,73 @@
+using Microsoft.Extensions.DependencyInjection;
+using Walrus.Client.Json;
+using Walrus.Core.Identifiers;
+using Walrus.Network.Support.Server;
+using Walrus.Scenario.Tests.Server.Recovery;
+using Walrus.Storage.Journals;
+
+namespace Walrus.Scenario.Tests.Server.Following;
+
+/// <summary>Tests the followers of an orderer that prunes its journal.</summary>
+public sealed class PrunedSourceTests
+{
+    private static readonly string[] Small = ["--journal-size", "16KiB"];
+    private static readonly string[] Following = ["--dev", "true", .. Small];
+
+    [Fact]
+    public async Task An_absent_follower_holds_the_journal_for_a_week_and_then_continues_from_a_snapshot_as_a_new_one_does()
+    {
+        await using TwoOperators operators = await TwoOperators.StartAsync(["--epoch", "3d", .. Small]);
+        IServiceProvider founder = operators.Founder.Services;
+        await founder.SettleJournalAsync();
+        BlobId early = await operators.StoreAsync([1, 2]);
+        HostedServer follower = await operators.StartFollowerAsync(operators.GatewayUrl, Following);
+        await operators.ReachedAsync(follower);
+        await follower.Services.SettleJournalAsync();
+        for (int epoch = 0; epoch < 3; epoch++)
+        {
+            await AdvanceAsync(operators);
+            await operators.ReachedAsync(follower);
+            await follower.Services.WaitForSignedSnapshotAsync();
+        }
+
+        await founder.PruneAsync();
+        await follower.Services.PruneAsync();
+        await operators.StoreAsync([3]);
+        ulong last = await operators.ReachedAsync(follower);
+        await follower.DisposeAsync();
+
+        await AdvanceAsync(operators);
+        JournalBody held = await AdvanceAsync(operators);
+        Assert.Equal("a follower", held.WaitsFor);
+        Assert.InRange(held.FirstBlock, 2ul, last);
+        await AdvanceAsync(operators);
+        await founder.PruneAsync(beyond: last + 1);
+
+        await AssertFollowsAsync();
+        Directory.Delete(operators.FollowerData, recursive: true);
+        await AssertFollowsAsync();
+
+        async Task AssertFollowsAsync()
+        {
+            for (int start = 0; start < 2; start++)
+            {
+                BlobId late = await operators.StoreAsync(Guid.NewGuid().ToByteArray());
+                await using HostedServer returned = await operators.StartFollowerAsync(operators.GatewayUrl, Following);
+                await operators.ReachedAsync(returned);
+                WalrusTestClient reader = new(returned.Gateway);
+                Assert.Equal([1, 2], await reader.ReadAsync(early));
+                Assert.Equal(16, (await reader.ReadAsync(late)).Length);
+                Assert.NotEqual(ILedgerJournal.Whole, await returned.Services.GetRequiredService<ILedgerJournal>().GetFirstAsync());
+            }
+        }
+    }
+
+    private static async Task<JournalBody> AdvanceAsync(TwoOperators operators)
+    {
+        for (int i = 0; i < 12; i++)
+            await operators.StoreAsync(Guid.NewGuid().ToByteArray());
+        await operators.AdvanceAsync(epochs: 1);
+        await operators.Founder.Services.WaitForSignedSnapshotAsync();
+        return await operators.Founder.Services.SettleJournalAsync();
+    }
+}
