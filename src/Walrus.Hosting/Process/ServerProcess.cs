@@ -12,6 +12,7 @@ using Walrus.Hosting.Start;
 using Walrus.Hosting.Stores;
 using Walrus.Hosting.Transport;
 using Walrus.Ledger.Accounts;
+using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
 using Walrus.Runtime.Consensus;
@@ -172,7 +173,7 @@ internal sealed class ServerProcess : IAsyncDisposable
             await FollowerStart.FoundAsync(_journal, genesis, cancellationToken);
         if (_follower is not null || genesis.Parameters.Contains(new GenesisParameter(GovernedParameter.CommitteeOrdering, 1)))
             await JoinAsync(genesis, time, cancellationToken);
-        if (_follower is not null && LedgerData is { } own && !IsJournalShared)
+        if (_follower is not null && LedgerData is { } own && (!IsJournalShared || _options.Journal == StorageKind.Postgres))
             await SkipAheadIfLeftBehindAsync(_follower, own, genesis, time, cancellationToken);
         if (LedgerStore.Of(_options) is AzureLedgerStore azure)
             _inUseMarks.Add(await azure.MarkInUseAsync(time));
@@ -325,8 +326,13 @@ internal sealed class ServerProcess : IAsyncDisposable
             Warn = Console.Error.WriteLine,
         };
         LedgerSource[] contacts = [.. follower.Reach(genesis, _transport)];
-        if (!await join.IsLeftBehindAsync(contacts, _transport, cancellationToken)
-            || await join.RunAsync(contacts, _transport, cancellationToken) is not { } first)
+        Task<bool> IsLeftBehindAsync() => join.IsLeftBehindAsync(contacts, _transport, cancellationToken);
+        Task<bool> mustSkip = IsJournalShared
+            ? FollowerStart.LockIfLeftBehindAsync(_journal, IsLeftBehindAsync, time, cancellationToken)
+            : IsLeftBehindAsync();
+        BlockHeader? first = await mustSkip ? await join.RunAsync(contacts, _transport, cancellationToken) : null;
+        await _journal.ReleaseWriterAsync();
+        if (first is null)
             return;
         await new SnapshotFolders(data.Root).RollBackAsync(_journal, cancellationToken);
         await Console.Error.WriteLineAsync(

@@ -13,6 +13,8 @@ namespace Walrus.Hosting.Start;
 /// <summary>Prepares the journal of a process that follows another operator's ledger, and holds its connections to the contacts.</summary>
 internal sealed class FollowerStart : IDisposable
 {
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
     private readonly HttpMessageHandler _sockets = HttpHandlers.Create(static sockets => sockets.ConnectTimeout = TimeSpan.FromSeconds(5));
 
     public FollowerStart(ServerOptions options) => Settings = new([.. options.LedgerUrls.Select(Connect)])
@@ -36,6 +38,36 @@ internal sealed class FollowerStart : IDisposable
         {
             // Another process of this operator shares the journal, and is writing the same genesis.
         }
+    }
+
+    /// <summary>
+    /// Makes this process the writer of a shared journal that must continue from a snapshot. Returns false if there is no need for that,
+    /// or once another process has done it.
+    /// </summary>
+    public static async Task<bool> LockIfLeftBehindAsync(
+        ILedgerJournal journal, Func<Task<bool>> isLeftBehind, TimeProvider time, CancellationToken cancellationToken)
+    {
+        for (bool isFirst = true; await isLeftBehind(); isFirst = false)
+        {
+            try
+            {
+                await journal.AcquireWriterAsync(cancellationToken);
+                return true;
+            }
+            catch (JournalLockedException)
+            {
+                if (isFirst)
+                {
+                    await Console.Error.WriteLineAsync(
+                        "The shared journal must continue from a snapshot, and this process waits for the one that writes it. If that one "
+                        + "is not starting too, stop all processes and start them again.");
+                }
+
+                await Task.Delay(Pause, time, cancellationToken);
+            }
+        }
+
+        return false;
     }
 
     /// <summary>
