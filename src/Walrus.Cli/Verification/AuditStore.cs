@@ -3,7 +3,6 @@ using Walrus.Cli.Output;
 using Walrus.Client.Auditing;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Stores;
 using Walrus.Storage.States;
 
 namespace Walrus.Cli.Verification;
@@ -13,14 +12,14 @@ internal sealed class AuditStore(CommandConsole console) : IDisposable
 {
     private ScratchStateStore? _store;
 
-    public LedgerAudit Begin(Genesis genesis) => Open() is { } store ? new LedgerAudit(store, genesis) : new LedgerAudit(genesis);
+    public LedgerAudit Begin(Genesis genesis) => Open() is { } store ? new LedgerAudit(store.Options, genesis) : new LedgerAudit(genesis);
 
     public LedgerAudit Begin(Genesis genesis, SignedSnapshot signed, IEnumerable<ReadOnlyMemory<byte>> frames) =>
-        new(Open(), genesis, signed, frames);
+        new(Open()?.Options, genesis, signed, frames);
 
     public void Dispose() => _store?.Dispose();
 
-    private StoreOptions? Open()
+    private ScratchStateStore? Open()
     {
         if (!RocksLibrary.TryLoad(DevelopmentServer.Folders(AppContext.BaseDirectory)))
         {
@@ -28,8 +27,7 @@ internal sealed class AuditStore(CommandConsole console) : IDisposable
             return null;
         }
 
-        _store = new ScratchStateStore(CreateFolder());
-        return _store.Options;
+        return _store = new ScratchStateStore(CreateFolder());
     }
 
     private static string CreateFolder()
