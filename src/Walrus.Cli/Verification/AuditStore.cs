@@ -3,7 +3,6 @@ using Walrus.Cli.Output;
 using Walrus.Client.Auditing;
 using Walrus.Client.Ledger;
 using Walrus.Ledger.Networks;
-using Walrus.Ledger.Stores;
 using Walrus.Storage.States;
 
 namespace Walrus.Cli.Verification;
@@ -20,7 +19,7 @@ internal sealed class AuditStore(CommandConsole console) : IDisposable
 
     public void Dispose() => _store?.Dispose();
 
-    private StoreOptions? Open()
+    private Ledger.Stores.StoreOptions? Open()
     {
         if (!RocksLibrary.TryLoad(DevelopmentServer.Folders(AppContext.BaseDirectory)))
         {

@@ -11,6 +11,9 @@ internal interface IDiskHardware
     /// <summary>Opens the files of a folder, and creates the folder if it does not exist.</summary>
     IStorageDevice Open(string folder);
 
+    /// <summary>Opens the folder of the ledger's journal, which is not one of the monitored disks.</summary>
+    IStorageDevice OpenJournal(string folder) => new LocalDevice(folder);
+
     /// <summary>Finds the file system that holds a folder. The folder need not exist.</summary>
     Mount FindMount(string folder);
 

@@ -21,7 +21,7 @@ internal sealed class StorageFactory(ServerOptions options)
     public ILedgerJournal CreateJournal() => options.Journal switch
     {
         StorageKind.Local => new LocalLedgerJournal(
-            options.Hardware.Open(JournalFolder(options)),
+            options.Hardware.OpenJournal(JournalFolder(options)),
             LocalJournalOptions.Within(options.JournalSize) with { IsShared = options.IsCluster }),
         StorageKind.Postgres => Connect(ServerOptions.PostgresName, () => new PostgresLedgerJournal(options.PostgresConnection!)),
         StorageKind.Azure => new AzureLedgerJournal(CreateLedgerContainer()),

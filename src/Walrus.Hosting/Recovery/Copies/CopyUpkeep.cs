@@ -1,4 +1,5 @@
 using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery.Copies;
 

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Walrus.S3.Recovery;
 using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery.Copies;
 

@@ -205,7 +205,9 @@ internal sealed class SnapshotJoin(
         await using IAsyncEnumerator<byte[]> frames = ReadFramesAsync(await answer.Content.ReadAsStreamAsync(cancellationToken), summary)
             .GetAsyncEnumerator(cancellationToken);
         Block block = BcsFormat.FromBytes<Block>(await frames.MoveNextAsync() ? frames.Current : []);
-        long position = Math.Max(await journal.AcquireWriterAsync(cancellationToken), ILedgerJournal.Whole + 1);
+
+        // One position is left out, so that a process that shares the journal does not take this block for its next one.
+        long position = await journal.AcquireWriterAsync(cancellationToken) + 1;
         JournalRecord first = new(position, BcsFormat.ToBytes<JournalEntry>(new JournalEntry.Appended(block)));
         JournalBeginning beginning = new(first, new SignedSnapshot(block, certificate, handovers), ReadRestAsync());
         await journal.BeginAtAsync(

@@ -10,7 +10,6 @@ using Walrus.Network.Support.Server;
 using Walrus.Runtime.Operations.History;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication;
-using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Bookmarks;
@@ -92,7 +91,7 @@ public sealed class JournalPruningTests : IAsyncDisposable
         await _site.RestartAsync(Small);
         await Until("the trial fails", async () =>
         {
-            await Record.ExceptionAsync(_site.Services.SettleJournalAsync);
+            await _site.Services.SettleJournalAsync();
             NetworkStatusBody status = await _site.Gateway.WaitForAsync("the status responds", static _ => true);
             return status.Processes[0].Jobs!.Any(static job => job is { Name: "journal_pruning", FailuresInARow: > 0 });
         });
@@ -121,8 +120,7 @@ public sealed class JournalPruningTests : IAsyncDisposable
             await _site.Users.PutBothSizesAsync($"{_site.Users.Count}");
         await DevelopmentControls.AdvanceAsync(_site.Gateway, epochs: 1);
         await _site.Services.WaitForSignedSnapshotAsync();
-        await Record.ExceptionAsync(_site.Services.SettleJournalAsync);
-        return _site.Services.GetRequiredService<JournalPruner>().Status!;
+        return await _site.Services.SettleJournalAsync();
     }
 
     private async Task AssertReportsAsync(ulong first)

@@ -22,11 +22,11 @@ internal sealed partial class DiskSimulation
     private async Task PruneAsync(SimulatedDisk disk)
     {
         await RestoreAnyBackupAsync();
-        _site.Power.AlsoFeeds = DataFolder.Ledger;
+        _site.Power.FeedsJournal = true;
         await _site.RestartAsync();
         await MakePruningDueAsync();
         await CutPowerDuringPruningAsync(disk);
-        _site.Power.AlsoFeeds = null;
+        _site.Power.FeedsJournal = false;
         PruningChecks.DamageNewest(DataFolder.EpochSnapshots, AnySnapshot);
         Directory.Delete(DataFolder.State, recursive: true);
         await _site.RestartAsync();
@@ -66,7 +66,7 @@ internal sealed partial class DiskSimulation
 
     private async Task CutPowerDuringPruningAsync(SimulatedDisk disk)
     {
-        string folder = _story.Pick(DataFolder.Ledger, RecoverySite.FolderOn(disk).Copy.Replace(disk.Contents, disk.Folder));
+        string folder = _story.Pick(DataFolder.Ledger, RecoverySite.FolderOn(disk).Copy);
         (DeviceOperationKind step, string file, int count) = _story.Pick(
             (DeviceOperationKind.Write, BeginningFile.TemporaryName, 6),
             (DeviceOperationKind.Sync, BeginningFile.TemporaryName, 1),
@@ -81,7 +81,7 @@ internal sealed partial class DiskSimulation
             _site.Brake.IsReleased = true;
             await Until("the pruning has reached that step", async () =>
             {
-                await Record.ExceptionAsync(_site.Services.SettleJournalAsync);
+                await _site.Services.SettleJournalAsync();
                 return _site.Power.IsCut;
             });
             _site.Brake.IsReleased = false;

@@ -22,8 +22,8 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
 
     public TimeSpan HangTimeout => disks.HangTimeout;
 
-    /// <summary>A folder outside the disks that shares their power from the next start on, or null.</summary>
-    public string? AlsoFeeds { get; set; }
+    /// <summary>Whether the journal in the data folder shares the disks' power from the next start on.</summary>
+    public bool FeedsJournal { get; set; }
 
     public bool IsCut => _isCut;
 
@@ -62,10 +62,10 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
     public IStorageDevice Open(string folder)
     {
         IStorageDevice device = disks.Open(folder);
-        return device is SimulatedDevice || folder == AlsoFeeds
-            ? new FaultyDevice(device, call => Observe(Path.Combine(folder, call.File), call))
-            : device;
+        return device is SimulatedDevice ? Feed(device, folder) : device;
     }
+
+    public IStorageDevice OpenJournal(string folder) => FeedsJournal ? Feed(new LocalDevice(folder), folder) : new LocalDevice(folder);
 
     public Mount FindMount(string folder) => disks.FindMount(folder);
 
@@ -91,6 +91,8 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
         RandomAccess.Read(file, bytes, write.Offset);
         return new Overwritten(length, write.Offset, bytes);
     }
+
+    private FaultyDevice Feed(IStorageDevice device, string folder) => new(device, call => Observe(Path.Combine(folder, call.File), call));
 
     private DeviceFault Observe(string path, DeviceOperation call)
     {
