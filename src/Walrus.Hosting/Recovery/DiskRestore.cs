@@ -177,7 +177,8 @@ internal sealed class DiskRestore(
 
         if (LedgerStore.Of(Options) is { } store && await HasLaterTransactionsAsync(store, cancellationToken))
             throw Refuse($"The ledger in {store.Place} has transactions that the copies lack. {advice}");
-        if (archive?.Manifest.Ledger is not null && await HasLaterTransactionsAsync(ArchivedJournal.Read(archive).Records, cancellationToken))
+        if (archive?.Manifest.Ledger is not null
+            && await HasLaterTransactionsAsync(ArchivedJournal.Read(archive).Records, cancellationToken))
             throw Refuse($"The backup is newer than the copies. To restore it, use --take-over instead of --from-disks. {advice}");
 
         // A recent copy can be one epoch behind the nodes, if that epoch had only just begun. A larger gap means that the copy is outdated.
