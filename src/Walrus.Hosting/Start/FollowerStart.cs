@@ -51,8 +51,9 @@ internal sealed class FollowerStart : IDisposable
         {
             try
             {
+                // The previous writer may just have done it.
                 await journal.AcquireWriterAsync(cancellationToken);
-                return true;
+                return await isLeftBehind();
             }
             catch (JournalLockedException)
             {
