@@ -9,7 +9,7 @@ using Walrus.Ledger.Snapshots;
 
 namespace Walrus.Client.Ledger;
 
-/// <summary>The snapshot at which a pruned journal begins, with everything that proves it to somebody who trusts only the genesis.</summary>
+/// <summary>The snapshot at which a pruned journal begins, with what proves it to somebody who trusts only the genesis.</summary>
 /// <param name="Block">The block that began the snapshot's epoch. It is the journal's first block.</param>
 /// <param name="Certificate">The signatures of that epoch's committee.</param>
 /// <param name="Handovers">The hand-overs of all earlier committees, in order.</param>

@@ -2,7 +2,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Journals;
 
-/// <summary>What the names of a local journal's files say at one moment. The beginning with the highest position is the valid one.</summary>
+/// <summary>What the names of a local journal's files say at one moment. The beginning with the highest position is valid.</summary>
 /// <param name="First">The position of the valid beginning, or <see cref="ILedgerJournal.Whole"/> if there is none.</param>
 /// <param name="Segments">The first positions of the segments that may have records after that one, in ascending order.</param>
 /// <param name="Obsolete">The names of older beginnings, and of segments that have only dropped records.</param>
