@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Walrus.Client.Ledger;
 using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
@@ -43,7 +42,13 @@ internal sealed partial class StateLoader(
                 return loaded;
         }
 
-        return await LoadBeginningAsync(store, cancellationToken);
+        return await UseBeginningAsync(LoadVerified, cancellationToken);
+
+        RestoredLedger LoadVerified(JournalBeginning beginning)
+        {
+            IEnumerable<ReadOnlyMemory<byte>> frames = beginning.ReadVerified(founding, cancellationToken);
+            return Load(frames, BcsFormat.FromBytes<SnapshotHeader>(frames.First().Span), store, cancellationToken);
+        }
     }
 
     /// <summary>Takes the hand-overs that this process lacks from the journal's beginning, because their blocks are gone.</summary>
@@ -57,21 +62,26 @@ internal sealed partial class StateLoader(
         HashSet<Epoch> known = [.. checkpoints.ListHandovers().Where(epoch => epoch <= last)];
         if (known.Count >= last.Value)
             return;
-        SignedSnapshot signed = (await JournalBeginning.FindAsync(journal, cancellationToken))!.Signed;
-        signed.Verify(founding.Genesis, founding.Certificates);
-        foreach (CommitteeHandover handover in signed.Handovers.Where(handover => !known.Contains(handover.Checkpoint.Header.Epoch)))
-            await checkpoints.PutHandoverAsync(handover.Checkpoint.Header.Epoch, BcsFormat.ToBytes(handover));
+        foreach (CommitteeHandover handover in await UseBeginningAsync(ListVerified, cancellationToken) ?? [])
+        {
+            if (!known.Contains(handover.Checkpoint.Header.Epoch))
+                await checkpoints.PutHandoverAsync(handover.Checkpoint.Header.Epoch, BcsFormat.ToBytes(handover));
+        }
+
+        IReadOnlyList<CommitteeHandover> ListVerified(JournalBeginning beginning)
+        {
+            beginning.Signed.Verify(founding.Genesis, founding.Certificates);
+            return beginning.Signed.Handovers;
+        }
     }
 
-    /// <summary>Loads the snapshot at which the journal begins, or returns null if the journal is whole.</summary>
-    private async Task<RestoredLedger?> LoadBeginningAsync(StoredState? store, CancellationToken cancellationToken)
+    /// <summary>Passes the journal's beginning to a function that verifies it. Returns null if the journal is whole.</summary>
+    /// <exception cref="JournalCorruptedException">The beginning is damaged, or is not what the committees have signed.</exception>
+    private async Task<T?> UseBeginningAsync<T>(Func<JournalBeginning, T> use, CancellationToken cancellationToken) where T : class
     {
         try
         {
-            if (await JournalBeginning.FindAsync(journal, cancellationToken) is not { } beginning)
-                return null;
-            IEnumerable<ReadOnlyMemory<byte>> frames = beginning.ReadVerified(founding, cancellationToken);
-            return Load(frames, BcsFormat.FromBytes<SnapshotHeader>(frames.First().Span), store, cancellationToken);
+            return await JournalBeginning.FindAsync(journal, cancellationToken) is { } beginning ? use(beginning) : null;
         }
         catch (ProtocolException exception)
         {

@@ -11,12 +11,12 @@ namespace Walrus.Scenario.Tests.Server.Following;
 public sealed class PrunedSourceTests
 {
     private static readonly string[] Small = ["--journal-size", "16KiB"];
-    private static readonly string[] Following = ["--dev", "true", .. Small];
+    private static readonly string[] Founding = ["--epoch", "3d", .. Small], Following = ["--dev", "true", .. Small];
 
     [Fact]
     public async Task An_absent_follower_holds_the_journal_for_a_week_and_then_continues_from_a_snapshot_as_a_new_one_does()
     {
-        await using TwoOperators operators = await TwoOperators.StartAsync(["--epoch", "3d", .. Small]);
+        await using TwoOperators operators = await TwoOperators.StartAsync(Founding);
         IServiceProvider founder = operators.Founder.Services;
         await founder.SettleJournalAsync();
         BlobId early = await operators.StoreAsync([1, 2]);
@@ -46,6 +46,7 @@ public sealed class PrunedSourceTests
         await AssertFollowsAsync();
         Directory.Delete(operators.FollowerData, recursive: true);
         await AssertFollowsAsync();
+        await AssertRewindsAsync(operators);
 
         async Task AssertFollowsAsync()
         {
@@ -60,6 +61,28 @@ public sealed class PrunedSourceTests
                 Assert.NotEqual(ILedgerJournal.Whole, await returned.Services.GetRequiredService<ILedgerJournal>().GetFirstAsync());
             }
         }
+    }
+
+    /// <summary>Puts an older copy of the founder back, and lets the follower go back to it with its beginning.</summary>
+    private static async Task AssertRewindsAsync(TwoOperators operators)
+    {
+        string older = $"{operators.FounderData}-older";
+        await operators.Founder.DisposeAsync();
+        TemporaryFolder.Copy(operators.FounderData, older);
+        await operators.StartFounderAsync(Founding);
+        await operators.StoreAsync([4]);
+        await using (HostedServer ahead = await operators.StartFollowerAsync(operators.GatewayUrl, Following))
+            await operators.ReachedAsync(ahead);
+        await operators.Founder.DisposeAsync();
+        Directory.Delete(operators.FounderData, recursive: true);
+        Directory.Move(older, operators.FounderData);
+        await operators.StartFounderAsync(Founding);
+        BlobId other = await operators.StoreAsync([5]);
+
+        HostedServer rewound = await operators.StartFollowerAsync(operators.GatewayUrl, [.. Following, "--ledger-was-restored"]);
+
+        await operators.ReachedAsync(rewound);
+        Assert.Equal([5], await new WalrusTestClient(rewound.Gateway).ReadAsync(other));
     }
 
     private static async Task<JournalBody> AdvanceAsync(TwoOperators operators)

@@ -19,11 +19,11 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Scenario.Tests.Server.Recovery;
 
-/// <summary>Tests a server whose journal is above its limit. An epoch has four days, so two of them outlast every wait.</summary>
+/// <summary>Tests a server whose journal is above its limit. An epoch has three days, so three of them outlast every wait.</summary>
 [LinuxOnly]
 public sealed class JournalPruningTests : IAsyncDisposable
 {
-    private static readonly string[] Small = ["--epoch", "4d", "--journal-size", "16KiB"];
+    private static readonly string[] Small = ["--epoch", "3d", "--journal-size", "16KiB"];
 
     private readonly RecoverySite _site = new();
 
@@ -39,14 +39,12 @@ public sealed class JournalPruningTests : IAsyncDisposable
     public async Task An_absent_disk_holds_the_journal_for_a_week_and_is_compared_and_used_when_it_returns()
     {
         await FoundAsync(Small);
+        await AdvanceAsync();
         Assert.Contains("for seven days", (await AdvanceAsync()).WaitsFor, StringComparison.Ordinal);
         await _site.StopAsync();
         SimulatedDisk absent = _site.Disks[0];
         string store = Directory.GetDirectories(Path.Combine(absent.Contents, "slivers"))[0];
         BlockHeader bookmark = BcsFormat.FromBytes<BlockHeader>((await new LocalLedgerBookmark(store).ReadAsync(Cancel))!.Value.Span);
-        await _site.RestartAsync(Small);
-        await _site.Services.SettleJournalAsync();
-        await _site.StopAsync();
         absent.Unplug();
         await _site.RestartAsync(Small);
         await _site.Services.SettleJournalAsync();
@@ -54,7 +52,9 @@ public sealed class JournalPruningTests : IAsyncDisposable
         // The journal may begin at the disk's last epoch, but at no later one.
         await AdvanceAsync();
         await _site.Services.PruneAsync();
-        Assert.InRange((await _site.Services.SettleJournalAsync()).FirstBlock, 2ul, bookmark.Height);
+        JournalBody held = await AdvanceAsync();
+        Assert.Equal("a disk", held.WaitsFor);
+        Assert.InRange(held.FirstBlock, 2ul, bookmark.Height);
         await AdvanceAsync();
         ulong first = await _site.Services.PruneAsync(beyond: bookmark.Height);
         await AssertReportsAsync(first);
@@ -80,7 +80,7 @@ public sealed class JournalPruningTests : IAsyncDisposable
     [Fact]
     public async Task Nothing_is_dropped_without_a_limit_or_with_a_damaged_snapshot_and_a_forged_beginning_is_refused()
     {
-        string[] unlimited = ["--epoch", "4d", "--journal-size", "unlimited"];
+        string[] unlimited = ["--epoch", "3d", "--journal-size", "unlimited"];
         await FoundAsync(unlimited);
         await AdvanceAsync();
         await AdvanceAsync();
@@ -120,6 +120,7 @@ public sealed class JournalPruningTests : IAsyncDisposable
             await _site.Users.PutBothSizesAsync($"{_site.Users.Count}");
         await DevelopmentControls.AdvanceAsync(_site.Gateway, epochs: 1);
         await _site.Services.WaitForSignedSnapshotAsync();
+        await _site.Services.WaitForCopiesAsync(_site.Disks.Count(static disk => disk.IsPluggedIn));
         return await _site.Services.SettleJournalAsync();
     }
 

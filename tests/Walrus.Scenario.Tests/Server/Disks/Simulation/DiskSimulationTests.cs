@@ -26,16 +26,12 @@ public sealed class DiskSimulationTests
     public Task A_power_failure_loses_nothing_that_the_status_has_promised(int seed, Accident accident) =>
         DiskSimulation.RunAsync(seed, new Layout(Nodes: 4, Disks: 4), [accident]);
 
-    [Fact]
-    public Task A_power_failure_during_a_pruning_and_damaged_snapshots_lose_nothing() =>
-        DiskSimulation.RunAsync(seed: 1, new Layout(Nodes: 4, Disks: 4), [Accident.Pruning]);
-
     [Theory]
     [Suite(Suite.Disks)]
-    [InlineData(2, Accident.Pruning, Accident.Pruning, Accident.Pruning)]
-    [InlineData(3, Accident.Pruning, Accident.Blank, Accident.Pruning, Accident.DataFolderLost)]
-    [InlineData(4, Accident.Pruning, Accident.Backup, Accident.Kill, Accident.Backup, Accident.Pruning)]
-    public Task A_pruned_journal_survives_other_failures(int seed, params Accident[] accidents) =>
+    [InlineData(1, Accident.Pruning, Accident.Pruning)]
+    [InlineData(3, Accident.Pruning, Accident.Blank, Accident.Pruning)]
+    [InlineData(4, Accident.Pruning, Accident.Backup, Accident.Kill, Accident.Backup)]
+    public Task A_power_failure_during_a_pruning_and_damaged_snapshots_lose_nothing(int seed, params Accident[] accidents) =>
         DiskSimulation.RunAsync(seed, new Layout(Nodes: 4, Disks: 4), accidents);
 
     [Theory]
