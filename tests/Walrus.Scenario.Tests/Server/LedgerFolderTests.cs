@@ -1,9 +1,12 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Core.Identifiers;
+using Walrus.Hosting.Files;
 using Walrus.Ledger.Blocks;
+using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.Network.Support.Server;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Journals;
@@ -53,6 +56,27 @@ public sealed class LedgerFolderTests
         Assert.Null(again.Services.GetRequiredService<LedgerReplica>().Read(machine => machine.FindEffects(digest)));
         string found = await again.Gateway.GetStringAsync(new Uri($"/v1/ledger/transactions/{digest}", UriKind.Relative));
         Assert.Equal(oldest.Header.Height, JsonElement.Parse(found).GetProperty("receipt").GetProperty("height").GetUInt64());
+    }
+
+    [Fact]
+    public async Task The_receipts_of_failed_transactions_stay_within_the_limit_although_they_have_no_events()
+    {
+        const int Limit = 64 << 10, ReceiptBytes = 160;
+        using TemporaryFolder data = new();
+        await using HostedServer server =
+            await HostedServer.StartAsync(ServerPorts.Find(), data.Path, [.. SmallNetwork, "--event-log-size", $"{Limit}"]);
+        AccountSubmitter submitter =
+            server.Services.GetRequiredService<AccountSubmitters>().For(server.Services.GetRequiredService<ProcessAccount>().Account);
+
+        for (int sent = 0; sent < 3 * Limit / 2 / ReceiptBytes; sent++)
+        {
+            TransactionBuilder failing = new TransactionBuilder().Add(new BurnBlob(default(ObjectId)));
+            await Assert.ThrowsAsync<LedgerRefusedException>(() => submitter.SubmitAsync(failing, TestContext.Current.CancellationToken));
+        }
+
+        await server.StopAsync();
+        FileInfo[] segments = new DirectoryInfo(new DataFolder(data.Path).Receipts).GetFiles();
+        Assert.InRange(segments.Sum(static file => file.Length), Limit / 2, Limit + 10 * ReceiptBytes);
     }
 
     [Fact]

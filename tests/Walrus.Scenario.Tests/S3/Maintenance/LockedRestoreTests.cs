@@ -130,8 +130,8 @@ public sealed class LockedRestoreTests(Networks networks)
         await bucket.Service<BlobWriter>().StoreRecordsAsync(
             [new QuiltInput(LockRecord.FileName, new MemoryBlobSource(forged))], lockedEpoch: 0, CancellationToken.None);
         await network.Clock.AdvanceEpochsAsync(1);
-        await PruneAndReverseEvidenceAsync(bucket);
         await SnapshotTests.LoseDatabaseAsync(bucket);
+        await PruneAndReverseEvidenceAsync(bucket);
 
         S3LockedRestoreBody early = await RestoreAsync(bucket, new(Before: theft, DiscardsSnapshot: true));
         S3LockedRestoreBody all = await RestoreAsync(bucket, new());

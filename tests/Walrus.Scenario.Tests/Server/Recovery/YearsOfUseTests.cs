@@ -8,6 +8,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Quilts;
 using Walrus.Hosting.Files;
 using Walrus.Network.Support.Server;
+using Walrus.Runtime.Accounts;
 using Walrus.S3;
 using Walrus.S3.Content;
 using Walrus.S3.Model;
@@ -16,12 +17,18 @@ using Walrus.Support.Stores;
 
 namespace Walrus.Scenario.Tests.Server.Recovery;
 
-/// <summary>Overwrites objects for years on a server with small limits for its history, beside an object with a lock of ten years.</summary>
+/// <summary>Overwrites objects for years on a server with a small limit for its history. One object is locked for ten years.</summary>
 [LinuxOnly]
 public sealed class YearsOfUseTests(ITestOutputHelper output) : IAsyncDisposable
 {
     private const string Vault = "vault", Deed = "deed", Content = "The house is mine.";
-    private const int Keys = 3;
+    private const int Keys = 3, Limit = 64 << 10;
+
+    // A hand-over stays for each epoch, in a file and in the journal's beginning. An epoch's blocks take ten times as much.
+    private const int BytesPerEpoch = 2500;
+
+    // Write-ahead logs and RocksDB's files fill and empty over more epochs than the test has, so they are only held to a ceiling.
+    private const long BufferBytes = 16 << 20;
 
     private readonly RecoverySite _site = new();
     private string[] _options = [];
@@ -38,10 +45,12 @@ public sealed class YearsOfUseTests(ITestOutputHelper output) : IAsyncDisposable
     [Fact, Suite(Suite.Backups)]
     public Task After_five_years_nothing_grows_and_a_new_host_finds_the_locked_object() => RunAsync(epochs: 132, epochDays: 14);
 
+    private sealed record Sizes(long Data, long Copy, long Archive);
+
     private async Task RunAsync(int epochs, int epochDays)
     {
         await FoundAsync(epochDays);
-        List<Dictionary<string, long>> sizes = [];
+        List<Sizes> sizes = [];
         long forgedBefore = 0;
         for (int epoch = 0; epoch < epochs; epoch++)
         {
@@ -53,27 +62,23 @@ public sealed class YearsOfUseTests(ITestOutputHelper output) : IAsyncDisposable
                 sizes.Add(await MeasureAsync());
         }
 
-        foreach (string part in sizes[^1].Keys.Order())
-            output.WriteLine($"{part}: {string.Join(' ', sizes.Select(size => size.GetValueOrDefault(part) / 1000))}");
-        output.WriteLine(string.Join('\n', _site.Log));
+        AssertLevel("The data folder", [.. sizes.Select(static size => size.Data)]);
+        AssertLevel("A recovery copy", [.. sizes.Select(static size => size.Copy)]);
+        AssertLevel("The archive", [.. sizes.Select(static size => size.Archive)]);
+        Address gateway = _site.Services.GetRequiredService<ProcessAccount>().Account.Address;
+        Assert.InRange(_site.Ledger.Read(machine => machine.OwnedObjects(gateway).Count()), 0, 2 * Keys);
         Assert.InRange(await Journal.GetFirstAsync(Cancel), forgedBefore, long.MaxValue);
         await _site.Users.VerifyAsync();
 
-        await _site.Services.WaitForCopiesAsync(_site.Disks.Count);
-        await _site.StopAsync();
-        _site.LoseDataFolder();
-        (await _site.RunAsync("restore", "--from-disks")).Succeeded();
-        await _site.RestartAsync(_options);
-        await _site.Users.VerifyAsync();
+        await RecoverFromDisksAsync();
         await AssertFindsDeedAsync(_site.Data);
-
         await using HostedServer host = await MoveS3ToNewHostAsync(_site.PathOf("new-host"));
         await AssertFindsDeedAsync(_site.PathOf("new-host"));
     }
 
     private async Task FoundAsync(int epochDays)
     {
-        _options = ["--epoch", $"{epochDays}d", "--journal-size", "64KiB", "--event-log-size", "64KiB"];
+        _options = ["--epoch", $"{epochDays}d", "--journal-size", $"{Limit}", "--event-log-size", $"{Limit}"];
         await _site.RestartAsync(_options);
         await _site.Users.CreateBucketAsync();
         S3Probe root = new(_site.Data);
@@ -112,26 +117,44 @@ public sealed class YearsOfUseTests(ITestOutputHelper output) : IAsyncDisposable
         return await Journal.GetHeadAsync(Cancel);
     }
 
-    private async Task<Dictionary<string, long>> MeasureAsync()
+    private async Task<Sizes> MeasureAsync()
     {
         await _site.Services.Job("journal_pruning").SettleAsync(Cancel);
         await _site.Services.WaitForCopiesAsync(_site.Disks.Count);
         File.Delete(_site.Archive);
         (await _site.RunAsync("backup", _site.Archive)).Succeeded();
-        Dictionary<string, long> sizes = new() { ["archive"] = new FileInfo(_site.Archive).Length };
-        Add("data", _site.Data);
-        Add("copy", RecoverySite.FolderOn(_site.Disks[0]).Root);
-        return sizes;
 
-        void Add(string name, string folder)
-        {
-            foreach (FileInfo file in new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories))
-            {
-                string part = $"{name}/{string.Join('/', Path.GetRelativePath(folder, file.FullName).Split('/').Take(2))}";
-                part = string.Concat(part.Where(static letter => !char.IsDigit(letter)));
-                sizes[part] = sizes.GetValueOrDefault(part) + (file.Exists ? file.Length : 0);
-            }
-        }
+        DataFolder data = new(_site.Data);
+        Assert.InRange(Measure(data.Events), 0, 3 * Limit);
+        Assert.InRange(Measure(data.Root, IsBuffer), 0, BufferBytes);
+        long copy = Measure(RecoverySite.FolderOn(_site.Disks[0]).Root);
+        return new Sizes(Measure(data.Root, path => !IsBuffer(path)), copy, new FileInfo(_site.Archive).Length);
+
+        bool IsBuffer(string path) => path.EndsWith("-wal", StringComparison.Ordinal)
+            || path.StartsWith(data.State, StringComparison.Ordinal) || path.StartsWith(data.Indexes, StringComparison.Ordinal);
+    }
+
+    private static long Measure(string folder, Func<string, bool>? counts = null) =>
+        new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories)
+            .Where(file => counts?.Invoke(file.FullName) != false && file.Exists).Sum(static file => file.Length);
+
+    /// <summary>Compares the peaks of the two halves, because each pruning makes the sizes fall.</summary>
+    private void AssertLevel(string name, long[] sizes)
+    {
+        int half = sizes.Length / 2;
+        string course = $"{name} took {string.Join(' ', sizes.Select(static size => size / 1000))} KB.";
+        output.WriteLine(course);
+        Assert.True(sizes[half..].Max() - sizes[..half].Max() <= Limit + half * BytesPerEpoch, course);
+    }
+
+    private async Task RecoverFromDisksAsync()
+    {
+        await _site.Services.WaitForCopiesAsync(_site.Disks.Count);
+        await _site.StopAsync();
+        _site.LoseDataFolder();
+        (await _site.RunAsync("restore", "--from-disks")).Succeeded();
+        await _site.RestartAsync(_options);
+        await _site.Users.VerifyAsync();
     }
 
     /// <summary>Erases S3's database, and starts a host that has nothing but the genesis and S3's key.</summary>
