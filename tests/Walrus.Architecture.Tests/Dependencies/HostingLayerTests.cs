@@ -14,7 +14,7 @@ public sealed class HostingLayerTests
     private static readonly string[][] Layers =
     [
         ["Files"], ["Options", "Tls", "Hardware", "Silos"], ["Transport"], ["Stores", "Cloud"], ["Disks"], ["Parts"], ["Clusters"],
-        ["Nodes"], ["Outlook"], ["Health"], ["Gateway", "S3", "Dashboard"], ["Recovery/Copies"], ["Start"], ["Process"],
+        ["Nodes"], ["Pruning"], ["Outlook"], ["Health"], ["Gateway", "S3", "Dashboard"], ["Recovery/Copies"], ["Start"], ["Process"],
         ["Backups", "Recovery", "Serving"], ["Documents"], [""],
     ];
 
