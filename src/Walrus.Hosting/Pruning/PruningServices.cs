@@ -18,7 +18,7 @@ internal static class PruningServices
         services.AddSingleton(new KnownBookmarks(new StorageFactory(options).CreatePruningBookmark()));
         services.AddSingleton<IJournalHolds>(provider => new DiskHolds(options, parts, provider.GetRequiredService<KnownBookmarks>()));
         if (parts.EpochSnapshots is not null)
-            services.AddSingleton<BeginningMover>();
+            services.AddSingleton<BeginningMover>().AddSingleton<IJournalHolds>(new RoomHold(options.Data!, options.Hardware));
         services.AddJob<JournalPruner>();
     }
 }

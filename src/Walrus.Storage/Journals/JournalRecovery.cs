@@ -20,7 +20,7 @@ internal sealed class JournalRecovery(IStorageDevice device, JournalIndex index,
         await DropTornSegmentAsync(segments, cancellationToken);
         if (segments.Count == 0)
         {
-            if (durable is { Position: > 0 } lost)
+            if (durable is { } lost && lost.Position > layout.FirstInSegments)
                 throw new JournalCorruptedException(device.Location, 0, $"no segment is left of the {lost.Position} acknowledged records");
             return null;
         }

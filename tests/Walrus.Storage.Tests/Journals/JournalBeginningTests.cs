@@ -133,10 +133,10 @@ public sealed class JournalBeginningTests
         await AssertHasAsync(journal, first, await journal.GetHeadAsync(Cancel));
         long head = await journal.AcquireWriterAsync(Cancel);
         Assert.True(first >= leastFirst && head >= leastHead, $"It has {first} to {head} instead of {leastFirst} to {leastHead}.");
-        await AppendAsync(journal, until: head + 1);
-        await AssertHasAsync(journal, first, head + 1);
         Assert.Empty(JournalLayout.Of(disk).Obsolete);
         Assert.DoesNotContain(BeginningFile.TemporaryName, disk.List());
+        await AppendAsync(journal, until: head + 1);
+        await AssertHasAsync(journal, first, head + 1);
     }
 
     private static ReadOnlyMemory<byte> RecordAt(long position) => Bytes.Of($"record {position}");
