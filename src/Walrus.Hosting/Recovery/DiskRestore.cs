@@ -34,7 +34,7 @@ internal sealed class DiskRestore(
         string network = found[0].Mark.Head.Network.ToString();
         KeyFiles keys = await RecoveredKeys.FindAsync(options, network, archive, request.Progress);
         SelectedCopies copies = await new CopySelection(found, request.Progress, cancellationToken).RunAsync();
-        KeptJournal copied = await KeptJournal.OfAsync(copies.Ledger, cancellationToken);
+        KeptJournal copied = await CopiedJournal.ReadAsync(copies.Ledger, cancellationToken);
         await RecoveredKeys.ChooseAsync(keys, copied, request.Progress, cancellationToken);
 
         CopyMark mark = copies.Ledger.Mark;

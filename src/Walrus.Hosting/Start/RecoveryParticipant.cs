@@ -149,7 +149,7 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
                 $"The database's block {last.Height} is not of this host's ledger. To give up its history, use an empty database.");
         }
 
-        KeptJournal kept = await KeptJournal.OfAsync(copy, cancellationToken);
+        KeptJournal kept = await CopiedJournal.ReadAsync(copy, cancellationToken);
         await (kept with { Records = kept.Records.Skip(head == 0 ? 0 : 1) }).AppendToAsync(journal, static _ => { }, cancellationToken);
     }
 
