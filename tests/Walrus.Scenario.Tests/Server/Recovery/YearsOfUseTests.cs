@@ -55,9 +55,12 @@ public sealed class YearsOfUseTests(ITestOutputHelper output) : IAsyncDisposable
         for (int epoch = 0; epoch < epochs; epoch++)
         {
             await OverwriteAsync(epoch);
-            if (epoch == epochs / 4)
+
+            // Nobody renews the forged record, so it must be late enough to outlast the test, and early enough to be pruned.
+            if (epoch == epochs - 10)
                 forgedBefore = await ForgeRecordAsync();
             await DevelopmentControls.AdvanceAsync(_site.Gateway, epochs: 1);
+            await _site.Services.Job("journal_pruning").SettleAsync(Cancel);
             if (epoch >= epochs / 3)
                 sizes.Add(await MeasureAsync());
         }
@@ -119,7 +122,6 @@ public sealed class YearsOfUseTests(ITestOutputHelper output) : IAsyncDisposable
 
     private async Task<Sizes> MeasureAsync()
     {
-        await _site.Services.Job("journal_pruning").SettleAsync(Cancel);
         await _site.Services.WaitForCopiesAsync(_site.Disks.Count);
         File.Delete(_site.Archive);
         (await _site.RunAsync("backup", _site.Archive)).Succeeded();
@@ -144,6 +146,7 @@ public sealed class YearsOfUseTests(ITestOutputHelper output) : IAsyncDisposable
         int half = sizes.Length / 2;
         string course = $"{name} took {string.Join(' ', sizes.Select(static size => size / 1000))} KB.";
         output.WriteLine(course);
+        Assert.True(sizes[0] - sizes.Min() <= 3 * Limit, $"The pruning had not begun. {course}");
         Assert.True(sizes[half..].Max() - sizes[..half].Max() <= Limit + half * BytesPerEpoch, course);
     }
 
