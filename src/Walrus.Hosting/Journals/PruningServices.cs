@@ -5,7 +5,7 @@ using Walrus.Hosting.Stores;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Replication.Pruning;
 
-namespace Walrus.Hosting.Pruning;
+namespace Walrus.Hosting.Journals;
 
 internal static class PruningServices
 {

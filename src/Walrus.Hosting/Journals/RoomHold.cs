@@ -2,7 +2,7 @@ using Walrus.Hosting.Files;
 using Walrus.Hosting.Hardware;
 using Walrus.Runtime.Replication.Pruning;
 
-namespace Walrus.Hosting.Pruning;
+namespace Walrus.Hosting.Journals;
 
 /// <summary>
 /// Holds the journal while the data folder has no room for a pruning, which first needs a second copy of the state and then a new

@@ -1,9 +1,9 @@
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Hardware;
-using Walrus.Hosting.Pruning;
+using Walrus.Hosting.Journals;
 using Walrus.Storage.Devices;
 
-namespace Walrus.Network.Tests.Hosting.Pruning;
+namespace Walrus.Network.Tests.Hosting.Journals;
 
 public sealed class RoomHoldTests
 {

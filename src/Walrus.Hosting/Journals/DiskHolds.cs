@@ -7,7 +7,7 @@ using Walrus.Ledger.Blocks;
 using Walrus.Runtime.Replication.Pruning;
 using Walrus.Storage.Bookmarks;
 
-namespace Walrus.Hosting.Pruning;
+namespace Walrus.Hosting.Journals;
 
 /// <summary>Reads the bookmarks beside this process's slivers. A disk that cannot be read keeps the one that it had last.</summary>
 internal sealed class DiskHolds(ServerOptions options, ProcessParts parts, KnownBookmarks known) : IJournalHolds
