@@ -7,9 +7,11 @@ using Walrus.Core.Platforms;
 using Walrus.Hosting.Backups;
 using Walrus.Hosting.Backups.Restoring;
 using Walrus.Hosting.Cloud;
+using Walrus.Hosting.Clusters;
 using Walrus.Hosting.Dashboard;
 using Walrus.Hosting.Gateway;
 using Walrus.Hosting.Health;
+using Walrus.Hosting.Journals;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Outlook;
 using Walrus.Hosting.Parts;
@@ -260,6 +262,7 @@ internal static class WalrusServer
         KeyedAzureClients.Add(builder, options.AzureSettings);
         builder.Services.AddDisks(options, process.Parts);
         builder.Services.AddRecovery(options, process.Parts);
+        builder.Services.AddPruning(options, process.Parts);
         builder.Services.AddDiskOutlook(options, process.Parts);
         builder.Services.AddSingleton(provider => new DeletionWatch(process.Parts.Journal, provider.GetService<ISqlEngine>()));
         builder.Services.AddJob<DeletionWatch>();
@@ -294,6 +297,7 @@ internal static class WalrusServer
         builder.AddWalrus(process.Parts);
         RestoreWatch.AddTo(builder.Services, options);
         DatabaseWatch.AddIfInCluster(builder.Services, options, process.Parts);
+        ProcessBookmarks.AddIfShared(builder.Services, options);
         builder.Services.AddIncidentMessages(options);
         ConversionOffer.AddIfDefaultIsBalanced(builder.Services, options);
     }

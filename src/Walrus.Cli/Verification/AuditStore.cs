@@ -1,6 +1,7 @@
 using Walrus.Cli.Development;
 using Walrus.Cli.Output;
 using Walrus.Client.Auditing;
+using Walrus.Client.Ledger;
 using Walrus.Ledger.Networks;
 using Walrus.Storage.States;
 
@@ -11,19 +12,23 @@ internal sealed class AuditStore(CommandConsole console) : IDisposable
 {
     private ScratchStateStore? _store;
 
-    public LedgerAudit Begin(Genesis genesis)
+    public LedgerAudit Begin(Genesis genesis) => Open() is { } store ? new LedgerAudit(store.Options, genesis) : new LedgerAudit(genesis);
+
+    public LedgerAudit Begin(Genesis genesis, SignedSnapshot signed, IEnumerable<ReadOnlyMemory<byte>> frames) =>
+        new(Open()?.Options, genesis, signed, frames);
+
+    public void Dispose() => _store?.Dispose();
+
+    private ScratchStateStore? Open()
     {
         if (!RocksLibrary.TryLoad(DevelopmentServer.Folders(AppContext.BaseDirectory)))
         {
             console.Error.WriteLine("The server's RocksDB library was not found, so the ledger's state is kept in memory.");
-            return new LedgerAudit(genesis);
+            return null;
         }
 
-        _store = new ScratchStateStore(CreateFolder());
-        return new LedgerAudit(_store.Options, genesis);
+        return _store = new ScratchStateStore(CreateFolder());
     }
-
-    public void Dispose() => _store?.Dispose();
 
     private static string CreateFolder()
     {

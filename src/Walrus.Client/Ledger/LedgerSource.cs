@@ -11,7 +11,7 @@ namespace Walrus.Client.Ledger;
 /// <summary>A gateway or storage node from which a ledger is copied. Its responses are not verified.</summary>
 internal sealed class LedgerSource(HttpClient http)
 {
-    /// <summary>The error reason for blocks that predate the snapshot from which the source joined.</summary>
+    /// <summary>The error reason for blocks that predate the snapshot at which the source's journal begins.</summary>
     public const string NotKept = "BLOCK_NOT_KEPT";
 
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
@@ -60,6 +60,13 @@ internal sealed class LedgerSource(HttpClient http)
     public async Task<HttpResponseMessage> OpenSnapshotAsync(ulong height, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, LedgerClient.Path($"/v1/ledger/snapshots/{height}"));
+        return await Ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Starts to download the evidence of locks in the source's dropped blocks. The caller disposes the response.</summary>
+    public async Task<HttpResponseMessage> OpenLockEvidenceAsync(CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Get, "/v1/ledger/locks");
         return await Ledger.SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -15,7 +16,9 @@ using Walrus.Runtime.Nodes;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.History;
 using Walrus.Runtime.Replication.Joining;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Gateway.LedgerApi;
 
@@ -26,7 +29,10 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
 
     private readonly LedgerReplica _replica = services.GetRequiredService<LedgerReplica>();
     private readonly LedgerArchive _archive = services.GetRequiredService<LedgerArchive>();
+    private readonly LockHistory _locks = services.GetRequiredService<LockHistory>();
     private readonly EpochSnapshots? _snapshots = services.GetService<EpochSnapshots>();
+    private readonly OldestSnapshot _oldest = new(services.GetRequiredService<ILedgerJournal>());
+    private readonly KnownBookmarks? _bookmarks = services.GetService<KnownBookmarks>();
     private readonly ConcurrencyLimiter _downloads = Limiters.Create(running: 2);
     private readonly TimeProvider _time = services.GetRequiredService<NetworkClock>().Underlying;
     private readonly ConcurrencyLimiter _ranges = Limiters.Create(running: 4, waiting: 1000);
@@ -35,8 +41,9 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
     {
         reads.Map(routes, "/v1/ledger/blocks", BlocksAsync);
         reads.Map(routes, "/v1/ledger/members", (http, _) => reads.TryAnswerAsync(http, LedgerJson.Info));
-        reads.Map(routes, "/v1/ledger/snapshot", (http, _) => SendAsync(http, (_snapshots?.Offer ?? throw NoSnapshot()).Certificate));
+        reads.Map(routes, "/v1/ledger/snapshot", CertificateAsync);
         reads.Map(routes, "/v1/ledger/snapshots/{height}", SnapshotAsync);
+        reads.Map(routes, "/v1/ledger/locks", LocksAsync);
     }
 
     /// <summary>
@@ -66,20 +73,54 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         return http.OctetsAsync(BcsFormat.ToBytes(value));
     }
 
+    /// <summary>Sends the certificate of the newest snapshot or of the oldest one. A process may have only one of them.</summary>
+    private async Task CertificateAsync(HttpContext http, QueryReader query)
+    {
+        Certificate? newest = _snapshots?.Offer?.Certificate;
+        bool wantsOldest = query.Flag("oldest") == true || newest is null;
+        Certificate? oldest = wantsOldest ? await _oldest.FindCertificateAsync(http.RequestAborted) : null;
+        await SendAsync(http, oldest ?? newest ?? throw NoSnapshot());
+    }
+
     private async Task SnapshotAsync(HttpContext http, QueryReader query)
     {
         ulong height = http.Height();
-        if (_snapshots?.Offer is not { } offer || offer.Summary.Height != height)
+        if (_snapshots?.Offer is { } offer && offer.Summary.Height == height)
+            await SendAsync(http, offer.Summary, _snapshots.ReadAsync(offer.Position, http.RequestAborted));
+        else if (await _oldest.FindCertificateAsync(http.RequestAborted) is { } oldest && SnapshotSummary.Of(oldest).Height == height)
+            await SendAsync(http, SnapshotSummary.Of(oldest), _oldest.ReadAsync(http.RequestAborted));
+        else
             throw NoSnapshot();
-        using IDisposable pass = _downloads.TryEnter()
-            ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many snapshots are being read");
+    }
+
+    private async Task SendAsync(HttpContext http, SnapshotSummary summary, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
+        using IDisposable pass = EnterDownload();
         LedgerReads.SetHeight(http, reads.Height);
-        (http.Response.ContentType, http.Response.ContentLength) = (WalrusJson.BcsMediaType, (long)offer.Summary.Length);
+        (http.Response.ContentType, http.Response.ContentLength) = (WalrusJson.BcsMediaType, (long)summary.Length);
         if (HttpMethods.IsHead(http.Request.Method))
             return;
-        await foreach (ReadOnlyMemory<byte> piece in _snapshots.ReadAsync(offer.Position, http.RequestAborted))
+        await foreach (ReadOnlyMemory<byte> piece in pieces)
             await http.Response.Body.WriteAsync(piece, http.RequestAborted);
     }
+
+    private async Task LocksAsync(HttpContext http, QueryReader query)
+    {
+        using IDisposable pass = EnterDownload();
+        LedgerReads.SetHeight(http, reads.Height);
+        http.Response.ContentType = WalrusJson.BcsMediaType;
+        if (HttpMethods.IsHead(http.Request.Method))
+            return;
+        byte[] length = new byte[sizeof(uint)];
+        await foreach (ReadOnlyMemory<byte> frame in _locks.ReadEvidenceAsync(http.RequestAborted))
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(length, frame.Length);
+            await http.Response.Body.WriteAsync((byte[])[.. length, .. frame.Span], http.RequestAborted);
+        }
+    }
+
+    private IDisposable EnterDownload() => _downloads.TryEnter()
+        ?? throw Refusals.Ledger(ErrorStatus.ResourceExhausted, "TOO_MANY_REQUESTS", "too many snapshots are being read");
 
     private async Task BlocksAsync(HttpContext http, QueryReader query)
     {
@@ -93,6 +134,10 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         BlockHeader head = _replica.Read(static machine => machine.Head.Header);
         ulong to = from > head.Height ? 0 : Math.Min(head.Height, from + (ulong)limit - 1);
         List<Block> blocks = to == 0 ? [] : await ReadAsync(from, to, http.RequestAborted);
+
+        // A request for a block far beyond the head asks only for the head, and tells nothing about its sender.
+        if (from <= head.Height + 1)
+            _bookmarks?.NoteFollower(http.Connection.RemoteIpAddress, from - 1);
         LedgerReads.SetHeight(http, head.Height);
         await http.OctetsAsync(BcsFormat.ToBytes(new BlockRange(head, [.. blocks])));
     }
@@ -118,7 +163,7 @@ internal sealed class SourceEndpoints(LedgerReads reads, IServiceProvider servic
         try
         {
             return await _archive.ReadAsync(from, to, cancellationToken) ?? throw Refusals.Ledger(
-                ErrorStatus.NotFound, LedgerSource.NotKept, $"this process joined from a snapshot that was taken after block {from}");
+                ErrorStatus.NotFound, LedgerSource.NotKept, $"this process's journal begins at a snapshot after block {from}");
         }
         catch (IOException exception)
         {

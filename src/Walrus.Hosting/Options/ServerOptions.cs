@@ -10,6 +10,7 @@ using Walrus.Hosting.Tls;
 using Walrus.Ledger.Founding;
 using Walrus.Node;
 using Walrus.Runtime.Accounts;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.S3;
 
 namespace Walrus.Hosting.Options;
@@ -67,6 +68,9 @@ internal sealed record ServerOptions
 
     /// <summary>The default number of shards in a new network.</summary>
     public const int DefaultShards = 301;
+
+    /// <summary>The default for <see cref="EventLogSize"/>.</summary>
+    public const long DefaultEventLogSize = 1L << 30;
 
     /// <summary>The default epoch duration of a new network.</summary>
     public static readonly TimeSpan DefaultEpoch = TimeSpan.FromDays(1);
@@ -182,8 +186,14 @@ internal sealed record ServerOptions
     /// <summary>Whether a new follower begins at a signed snapshot instead of the genesis.</summary>
     internal bool JoinsFromSnapshot { get; init; }
 
-    /// <summary>The approximate maximum size of the ledger's event log in bytes, or null to keep all events.</summary>
-    internal long? EventLogSize { get; init; }
+    /// <summary>Whether a follower waits for blocks that nobody offers any more, instead of skipping to a signed snapshot.</summary>
+    internal bool RefusesSnapshots { get; init; }
+
+    /// <summary>The size in bytes above which the journal is pruned.</summary>
+    internal long JournalSize { get; init; } = JournalLimit.Default;
+
+    /// <summary>The approximate maximum size in bytes of the ledger's event log, and of its log of receipts.</summary>
+    internal long EventLogSize { get; init; } = DefaultEventLogSize;
 
     /// <summary>Whether a follower accepts the ledger's current time at this startup.</summary>
     internal bool ClockCatchUp { get; init; }

@@ -11,6 +11,7 @@ using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Outlook;
 using Walrus.Runtime.Operations.Time;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.S3.Maintenance;
 using Walrus.S3.Protocol.Endpoints;
@@ -50,10 +51,11 @@ internal static class OutlookServices
             .. from hosted in parts.Nodes
                where hosted.Node.Disk is not null
                select new DiskUser(hosted.Node.Name, StorageFactory.SliverFolder(options, hosted.Node.Name), IsNode: true),
-            new("data", data) { BytesPerRenewal = options.EventLogSize is null ? LedgerGrowth.EventBytesPerRenewal : 0 },
+            new("data", data),
             new("ledger", StorageFactory.JournalFolder(options))
             {
                 BytesPerRenewal = options.Journal == StorageKind.Local ? LedgerGrowth.JournalBytesPerRenewal : 0,
+                IsPruned = options.JournalSize != JournalLimit.None && !options.IsCluster,
             },
             new("spool", parts.Gateway?.SpoolFolder ?? data),
         ];

@@ -104,11 +104,10 @@ internal sealed class EvidenceReader(ServerOptions options, TimeProvider time, C
         IReadOnlyList<LedgerTrace> traces, ILedgerJournal journal, ulong? committeeHead, DateTimeOffset? restored)
     {
         List<TraceEvidence> compared = [];
-        ulong first = await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken);
         foreach (LedgerTrace trace in traces)
         {
-            bool isAhead = trace.Last is { } last && last.Height >= first && !(last.Height > committeeHead)
-                && (await JournalBlocks.FindAsync(journal, last.Height, cancellationToken))?.Header != last;
+            bool isAhead = trace.Last is { } last && !(last.Height > committeeHead)
+                && !await JournalBlocks.HasAsync(journal, last, cancellationToken);
 
             // A journal that was put back by hand has no time of its restore. Slivers that are ahead of it then count as older than the
             // restore only if the server has a data folder.

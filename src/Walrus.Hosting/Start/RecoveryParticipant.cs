@@ -7,6 +7,8 @@ using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
 using Walrus.Ledger.Founding;
+using Walrus.Runtime.Replication.History;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.S3.Catalog;
 using Walrus.Storage;
 using Walrus.Storage.Journals;
@@ -40,8 +42,6 @@ internal sealed record ParticipantState(bool IsRunning, string? Loss)
 /// </summary>
 internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard board)
 {
-    private const int RecordsPerAppend = 2000, BytesPerAppend = 2 << 20;
-
     // A gateway that has made no commit for this long is taken to be retired.
     private static readonly TimeSpan GatewayMemory = TimeSpan.FromDays(7);
 
@@ -49,7 +49,14 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
     private string? _answered;
 
     /// <summary>Records on a disk or in memory, which can be read from a position on.</summary>
-    private sealed record Source(HeldRecords Held, Func<long, IAsyncEnumerable<ReadOnlyMemory<byte>>> Read);
+    private sealed record Source(HeldRecords Held, Func<long, IAsyncEnumerable<ReadOnlyMemory<byte>>> Read)
+    {
+        /// <summary>The recovery copy that has the records, or null if they are in memory.</summary>
+        public StoredCopy? Copy { get; init; }
+
+        public IAsyncEnumerable<JournalRecord> ReadRecords(long from) =>
+            Read(from).Select((bytes, index) => new JournalRecord(from + index, bytes));
+    }
 
     /// <summary>Returns whether a call is new, and comes from a holder of the cluster's secret.</summary>
     public bool IsDue(HostCall call) => call.Id != _answered && call.Proof == HostCall.Prove(call.Id, options.ClusterSecret);
@@ -57,7 +64,8 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
     public async Task AnswerAsync(HostCall call, ParticipantState state, CancellationToken cancellationToken)
     {
         List<StoredCopy> copies = options.KeepsSharedJournal ? await FindCopiesAsync(cancellationToken) : [];
-        Source[] sources = [.. copies.Select(SourceOf), .. SourcesOf(state.Tail)];
+        Source[] onDisks = await Task.WhenAll(copies.Select(copy => SourceOfAsync(copy, cancellationToken)));
+        Source[] sources = [.. onDisks, .. SourcesOf(state.Tail)];
         string? failure = call.Appender == _run ? await TryAppendAsync(sources, cancellationToken) : state.Failure;
         CommitMark? mark = state.IsRunning ? state.Mark : await FindSavedMarkAsync();
         IReadOnlyList<LedgerTrace> traces = options.KeepsSharedJournal ? await new LedgerTraces(options).ReadAsync(cancellationToken) : [];
@@ -86,8 +94,11 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
 
     private static BlockHeader HeaderOf(Source source) => BcsFormat.FromBytes<BlockHeader>(source.Held.Block);
 
-    private static Source SourceOf(StoredCopy copy) =>
-        new(new HeldRecords(From: 0, copy.Mark.Position, copy.Mark.Block), from => copy.ReadJournalAsync(from));
+    private static async Task<Source> SourceOfAsync(StoredCopy copy, CancellationToken cancellationToken)
+    {
+        HeldRecords held = new(From: 0, copy.Mark.Position, copy.Mark.Block) { First = await copy.GetFirstAsync(cancellationToken) };
+        return new Source(held, from => copy.ReadJournalAsync(from)) { Copy = copy };
+    }
 
     private static Source[] SourcesOf(IReadOnlyList<JournalRecord> tail)
     {
@@ -107,14 +118,13 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
         List<RecordDigest> digests = [];
         foreach (Source source in sources)
         {
-            foreach (long position in positions.Where(position => source.Held.From <= position && position < source.Held.End))
+            foreach (long position in positions.Where(source.Held.Has))
                 digests.Add(RecordDigest.Of(new JournalRecord(position, await source.Read(position).FirstAsync(cancellationToken))));
         }
 
         return [.. digests.Distinct()];
     }
 
-    /// <summary>Appends in batches. If this is interrupted, the journal is a shorter part of the same history.</summary>
     private static async Task AppendAsync(ILedgerJournal journal, long head, Source source, CancellationToken cancellationToken)
     {
         if (head > 0 && await journal.FindAsync(head - 1, cancellationToken) is { } last)
@@ -124,19 +134,23 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
                 throw new InvalidDataException($"The database's entry {last.Position} differs from this host's.");
         }
 
-        List<ReadOnlyMemory<byte>> batch = [];
-        long bytes = 0;
-        await foreach (ReadOnlyMemory<byte> record in source.Read(head))
+        KeptJournal missing = new(source.ReadRecords(head), ILedgerJournal.Whole, AsyncEnumerable.Empty<ReadOnlyMemory<byte>>());
+        await missing.AppendToAsync(journal, static _ => { }, cancellationToken);
+    }
+
+    /// <summary>Continues a journal that ends before a pruned copy begins. Its own records go, as they have on the hosts.</summary>
+    private static async Task ReplaceAsync(ILedgerJournal journal, long head, StoredCopy copy, CancellationToken cancellationToken)
+    {
+        await using ILedgerJournal own = copy.OpenJournal();
+        if (await JournalBlocks.FindLastAsync(journal, cancellationToken) is { Header: var last }
+            && !await DroppedBlocks.MayIncludeAsync(own, last, cancellationToken))
         {
-            batch.Add(record);
-            bytes += record.Length;
-            if (bytes < BytesPerAppend && batch.Count < RecordsPerAppend)
-                continue;
-            head = await journal.AppendAsync(head, batch, cancellationToken);
-            (batch, bytes) = ([], 0);
+            throw new InvalidDataException(
+                $"The database's block {last.Height} is not of this host's ledger. To give up its history, use an empty database.");
         }
 
-        await journal.AppendAsync(head, batch, cancellationToken);
+        KeptJournal kept = await CopiedJournal.ReadAsync(copy, cancellationToken);
+        await (kept with { Records = kept.Records.Skip(head == 0 ? 0 : 1) }).AppendToAsync(journal, static _ => { }, cancellationToken);
     }
 
     /// <summary>Returns why the records could not be appended, or null.</summary>
@@ -148,7 +162,9 @@ internal sealed class RecoveryParticipant(ServerOptions options, RecoveryBoard b
             foreach (Source source in sources.OrderBy(static source => source.Held.From))
             {
                 long head = await journal.AcquireWriterAsync(cancellationToken);
-                if (source.Held.Extend(head))
+                if (source.Held.Replace(head))
+                    await ReplaceAsync(journal, head, source.Copy!, cancellationToken);
+                else if (source.Held.Extend(head))
                     await AppendAsync(journal, head, source, cancellationToken);
             }
 

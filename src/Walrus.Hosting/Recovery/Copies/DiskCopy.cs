@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Walrus.S3.Recovery;
 using Walrus.Storage.Devices;
+using Walrus.Storage.Journals;
 
 namespace Walrus.Hosting.Recovery.Copies;
 
@@ -168,7 +169,7 @@ internal sealed class DiskCopy(RecoveryDisk disk, CopySource source, CommitLog? 
             await writer.WriteAsync(point, _log?.ListKept() ?? [], RecordProgress, cancellationToken);
             return null;
         }
-        catch (InvalidDataException exception)
+        catch (Exception exception) when (exception is InvalidDataException or JournalPrunedException)
         {
             return exception.Message;
         }

@@ -28,6 +28,14 @@ public sealed class DiskSimulationTests
 
     [Theory]
     [Suite(Suite.Disks)]
+    [InlineData(1, Accident.Pruning, Accident.Pruning)]
+    [InlineData(3, Accident.Pruning, Accident.Blank, Accident.Pruning)]
+    [InlineData(4, Accident.Pruning, Accident.Backup, Accident.Kill, Accident.Backup)]
+    public Task A_power_failure_during_a_pruning_and_damaged_snapshots_lose_nothing(int seed, params Accident[] accidents) =>
+        DiskSimulation.RunAsync(seed, new Layout(Nodes: 4, Disks: 4), accidents);
+
+    [Theory]
+    [Suite(Suite.Disks)]
     [InlineData(2, 4, 4, Accident.Backup, Accident.ReadOnly, Accident.Backup, Accident.Time)]
     [InlineData(3, 4, 4, Accident.Unplug, Accident.Swap, Accident.Blank)]
     [InlineData(8, 5, 5, Accident.Convert, Accident.DeadForDays)]

@@ -14,12 +14,25 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Stack<Overwritten>> _unsynced = [];
     private volatile SleepingDisk? _sleeping;
-    private bool _isCut;
+    private Func<string, DeviceOperationKind, bool>? _cutsAt;
+    private volatile bool _isCut;
 
     /// <summary>What a file had before a write: its length, and the bytes that the write has replaced.</summary>
     private sealed record Overwritten(long Length, long Offset, byte[] Bytes);
 
     public TimeSpan HangTimeout => disks.HangTimeout;
+
+    /// <summary>Whether the journal in the data folder shares the disks' power from the next start on.</summary>
+    public bool FeedsJournal { get; set; }
+
+    public bool IsCut => _isCut;
+
+    /// <summary>Cuts the power just before the first change that matches, given its file's path and its kind.</summary>
+    public void CutAt(Func<string, DeviceOperationKind, bool> matches)
+    {
+        lock (_lock)
+            _cutsAt = matches;
+    }
 
     /// <summary>Makes the disk's next write of slivers take this long. Its other changes then wait too.</summary>
     public void SpinDown(SimulatedDisk disk, TimeSpan spinUp) => _sleeping = new SleepingDisk(disk.Folder, spinUp);
@@ -42,15 +55,17 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
             foreach ((string path, Stack<Overwritten> writes) in _unsynced.Where(file => _isCut && File.Exists(file.Key)))
                 TakeBack(path, writes);
             _unsynced.Clear();
-            _isCut = false;
+            (_isCut, _cutsAt) = (false, null);
         }
     }
 
     public IStorageDevice Open(string folder)
     {
         IStorageDevice device = disks.Open(folder);
-        return device is SimulatedDevice ? new FaultyDevice(device, call => Observe(Path.Combine(folder, call.File), call)) : device;
+        return device is SimulatedDevice ? Feed(device, folder) : device;
     }
+
+    public IStorageDevice OpenJournal(string folder) => FeedsJournal ? Feed(new LocalDevice(folder), folder) : new LocalDevice(folder);
 
     public Mount FindMount(string folder) => disks.FindMount(folder);
 
@@ -77,6 +92,8 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
         return new Overwritten(length, write.Offset, bytes);
     }
 
+    private FaultyDevice Feed(IStorageDevice device, string folder) => new(device, call => Observe(Path.Combine(folder, call.File), call));
+
     private DeviceFault Observe(string path, DeviceOperation call)
     {
         if (call.Kind is DeviceOperationKind.Read or DeviceOperationKind.Open or DeviceOperationKind.Lock)
@@ -84,6 +101,7 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
         _sleeping?.Delay(path);
         lock (_lock)
         {
+            _isCut = _isCut || _cutsAt?.Invoke(path, call.Kind) == true;
             if (_isCut)
                 return new DeviceFault(DeviceFaultKind.Error);
 
