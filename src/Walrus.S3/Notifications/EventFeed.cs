@@ -2,12 +2,13 @@ using Walrus.Client.S3;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication;
+using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 
 namespace Walrus.S3.Notifications;
 
 /// <summary>Starts this process's event listeners and limits their number. Also deletes old events from the catalog's feed.</summary>
-internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock, ICommitLog commits) : IJob
+internal sealed class EventFeed(CatalogDatabase catalog, AccessKeys keys, NetworkClock clock, ICommitLog commits) : IJob
 {
     // Each user may have 100 listeners. Once all users together have 200, every user except root is limited to 10. Only the operator can
     // add users, so no overall limit is needed.
@@ -38,7 +39,7 @@ internal sealed class EventFeed(CatalogDatabase catalog, NetworkClock clock, ICo
     public async Task<EventListener> ListenAsync(Subscription subscription, CancellationToken cancellationToken)
     {
         Admit(subscription.Key);
-        EventListener listener = new(this, catalog, Time, clock.Calendar, subscription);
+        EventListener listener = new(this, catalog, keys, Time, clock.Calendar, subscription);
         try
         {
             await listener.StartAsync(cancellationToken);

@@ -1,3 +1,4 @@
+using Walrus.S3.Access;
 using Walrus.S3.Catalog;
 using Walrus.S3.Model;
 
@@ -5,7 +6,8 @@ namespace Walrus.S3.Notifications;
 
 /// <summary>Follows the feed for one client, and selects the events that the client wants and may see.</summary>
 internal sealed class EventListener(
-    EventFeed feed, CatalogDatabase catalog, TimeProvider time, TimeProvider calendar, Subscription subscription) : IDisposable
+    EventFeed feed, CatalogDatabase catalog, AccessKeys keys, TimeProvider time, TimeProvider calendar, Subscription subscription)
+    : IDisposable
 {
     private const int TicksPerRenewal = 4;
 
@@ -16,7 +18,7 @@ internal sealed class EventListener(
     // longer than its renewal period.
     private static readonly TimeSpan SubscriptionTime = TimeSpan.FromMinutes(3);
 
-    private readonly ListenerAccess _access = new(subscription, calendar);
+    private readonly ListenerAccess _access = new(subscription, keys, calendar);
 
     // The last known state of each bucket. After a bucket is deleted, this state is used to check access to its final events.
     private readonly Dictionary<long, Bucket> _lastKnown = [];
@@ -95,7 +97,7 @@ internal sealed class EventListener(
 
     private async Task<bool> MayContinueAsync(FeedPage page)
     {
-        if (await _access.IsKeyDeletedAsync(page))
+        if (!await _access.TryReloadKeyAsync(page))
             return false;
         if (subscription.Bucket is not { Id: var id })
             return await _access.FindRefusalAsync(bucket: null) is null;

@@ -9,9 +9,9 @@ internal enum Visibility { Nothing, CurrentObjects, AllVersions }
 /// Decides what an event listener may see. The listener sees only the object keys that it could get by listing the bucket with its prefix
 /// filter. To see an object's metadata, the listener also needs permission to read that object.
 /// </summary>
-internal sealed class ListenerAccess(Subscription subscription, TimeProvider time)
+internal sealed class ListenerAccess(Subscription subscription, AccessKeys keys, TimeProvider time)
 {
-    private Caller Caller => subscription.Question.Caller;
+    private Caller Caller { get; set; } = subscription.Question.Caller;
 
     // A listener has no delimiter or max-keys parameter, so policy conditions see them as absent. Only ListingContext has a prefix, which
     // comes from the listener's filter.
@@ -30,13 +30,23 @@ internal sealed class ListenerAccess(Subscription subscription, TimeProvider tim
     public ValueTask<string?> FindRefusalAsync(Bucket? bucket)
     {
         S3Action action = bucket is null ? S3Action.ListAllMyBuckets : S3Action.ListBucket;
-        return subscription.FindRefusalAsync(subscription.Question with { Action = action, Bucket = bucket, Context = ListingContext });
+        return subscription.FindRefusalAsync(
+            subscription.Question with { Caller = Caller, Action = action, Bucket = bucket, Context = ListingContext });
     }
 
-    /// <summary>Returns whether the access key has been deleted. A key from the configuration never counts as deleted.</summary>
-    public async Task<bool> IsKeyDeletedAsync(FeedPage page) =>
-        // Compare creation times, because a new key may reuse a deleted key's id. Keys from the configuration have no creation time.
-        subscription.Key.Created is { } created && (await page.FindKeyAsync(subscription.Key.AccessKey))?.Created != created;
+    /// <summary>Loads the key as it is now, because its policy and its end can change. Returns false if it has been deleted.</summary>
+    public async Task<bool> TryReloadKeyAsync(FeedPage page)
+    {
+        // Keys from the configuration have no creation time, and cannot change.
+        if (subscription.Key.Created is not { } created)
+            return true;
+
+        // Compare creation times, because a new key may reuse a deleted key's id.
+        if (await page.FindKeyAsync(subscription.Key.AccessKey) is not { } stored || stored.Created != created)
+            return false;
+        Caller = Caller with { Key = keys.Open(stored.Id, stored).Key };
+        return true;
+    }
 
     public async Task<Visibility> FindVisibilityAsync(Bucket bucket)
     {

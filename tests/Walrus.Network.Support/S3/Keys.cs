@@ -16,6 +16,12 @@ internal static class Keys
         return root with { Key = new S3Credentials(key.AccessKey, key.SecretKey!) };
     }
 
+    public static async Task ChangeKeyAsync(this TestBucket root, TestBucket holder, S3KeyChange change)
+    {
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(change, S3Json.Default.S3KeyChange);
+        (await root.SendAsync($"PATCH /_walrus/keys/{holder.Key!.AccessKey}", body)).Is("200");
+    }
+
     /// <summary>Creates a key whose policy has these statements. "ARN" in a statement is replaced with the bucket's ARN.</summary>
     public static Task<TestBucket> WithPolicyKeyAsync(this TestBucket root, params string[] statements) =>
         root.WithKeyAsync(new(Policy: Policy(statements).Replace("ARN", $"arn:aws:s3:::{root.Name}", StringComparison.Ordinal)));

@@ -95,7 +95,7 @@ internal sealed class NotificationEndpoints(
         if (request.Caller.Key is not { } key || request.IsPresigned)
             throw S3Exception.AccessDenied("Listening for events needs a request that is signed in its Authorization header.");
 
-        // A listener would miss changes to the parent, and strangers could take all listeners of the parent's user.
+        // A listener would outlive the session, and strangers could take all listeners of the parent's user.
         if (request.Caller.Session is not null)
             throw S3Exception.AccessDenied("A session cannot listen for events.");
 

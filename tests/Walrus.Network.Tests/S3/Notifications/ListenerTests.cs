@@ -112,6 +112,42 @@ public sealed class ListenerTests(Networks networks)
         Assert.Null(await listener.NextAsync());
     }
 
+    [Fact]
+    public async Task A_listener_follows_the_current_policy_of_its_key()
+    {
+        TestBucket root = await networks.CreateBucketAsync();
+        TestBucket holder = await root.WithPolicyKeyAsync(Keys.Statement("Allow", "*", "*"));
+        using EventStream listener = await ListenAsync(holder, Changes);
+
+        await root.ChangeKeyAsync(holder, new(Policy: Keys.Policy(Keys.Statement("Allow", "ListBucket", "*"))));
+        await root.PutAsync("listed", [1], "x-amz-meta-note: unreadable");
+        ReceivedEvent seen = (await listener.NextAsync())!;
+        Assert.Equal("listed", seen.Key);
+        Assert.DoesNotContain("unreadable", seen.Record.ToJsonString(), StringComparison.Ordinal);
+
+        await root.ChangeKeyAsync(holder, new(Policy: Keys.Policy(Keys.Statement("Allow", "PutObject", "*"))));
+        await root.PutAsync("secret", [1]);
+        Assert.Null(await listener.NextAsync());
+    }
+
+    [Fact, Scenario]
+    public async Task A_listener_follows_the_current_end_of_its_key()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, LikeProduction = true });
+        TestBucket root = await TestBucket.CreateAsync(network);
+        DateTimeOffset soon = network.Clock.Read().Now.AddMinutes(10);
+        TestBucket extended = await root.WithKeyAsync(new(Expires: soon)), shortened = await root.WithKeyAsync(new());
+        using EventStream lasting = await ListenAsync(extended, Changes), ending = await ListenAsync(shortened, Changes);
+
+        await root.ChangeKeyAsync(extended, new(NeverExpires: true));
+        await root.ChangeKeyAsync(shortened, new(Expires: soon));
+        await network.Clock.AdvanceAsync(TimeSpan.FromMinutes(11));
+        await root.PutAsync("later", [1]);
+
+        Assert.Null(await ending.NextAsync());
+        Assert.Equal("later", (await lasting.NextAsync())?.Key);
+    }
+
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
     public async Task A_mirror_hears_only_what_happens_to_the_current_object(Database database)
     {
