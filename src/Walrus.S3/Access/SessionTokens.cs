@@ -17,11 +17,12 @@ internal sealed record SessionCredentials(KeySession Session, string SecretKey, 
 /// <summary>
 /// Issues sessions and recognizes them, without storing anything. The token is the sealed <see cref="KeySession"/>, so every gateway can
 /// read it. Links and forms show the token, so it proves nothing: only the session's secret does. That secret derives from the master key,
-/// the whole session and the parent's secret. Neither the parent nor a holder of the master key can compute it alone.
+/// the whole session and the parent's secret, so the parent alone cannot compute it.
 /// </summary>
 internal sealed class SessionTokens(S3Setup setup, AccessKeys keys) : IDisposable
 {
     private const string TokenPurpose = "session token";
+    private const string Damaged = "The session token is damaged, or comes from another server.";
     private const int MaxCachedCharacters = 2 << 20, SecretBytes = 20, FingerprintBytes = 12;
 
     // KeyPolicy parses each instance of a text once, so a session's requests must share the instance.
@@ -72,11 +73,15 @@ internal sealed class SessionTokens(S3Setup setup, AccessKeys keys) : IDisposabl
     {
         try
         {
-            return KeySession.Decode(setup.Key.Open(TokenPurpose, Base64Url.DecodeFromChars(token)));
+            // The decoder skips spaces and padding, so anybody could fill the cache with other spellings of a public token.
+            byte[] box = Base64Url.DecodeFromChars(token);
+            return Base64Url.EncodeToString(box) == token
+                ? KeySession.Decode(setup.Key.Open(TokenPurpose, box))
+                : throw InvalidToken(Damaged);
         }
         catch (Exception exception) when (exception is FormatException or CryptographicException)
         {
-            throw InvalidToken("The session token is damaged, or comes from another server.");
+            throw InvalidToken(Damaged);
         }
     }
 

@@ -101,7 +101,8 @@ public sealed class SessionTests(Networks networks)
         await AssertAsync("403 SignatureDoesNotMatch", wide with { Key = wide.Key! with { SecretKey = narrow.Key!.SecretKey } });
         await AssertAsync("403 SignatureDoesNotMatch", wide with { Key = wide.Key! with { SecretKey = root.Key!.SecretKey } });
         await AssertAsync("403 SignatureDoesNotMatch", wide with { Key = wide.Key! with { AccessKey = root.Key!.AccessKey } });
-        foreach (string damaged in (string[])["AAAA", "not base64!", token[..^8], token + "AAAA", token[40..] + token[..40]])
+        string[] variants = ["AAAA", "not base64!", token[..^8], token + "AAAA", token[40..] + token[..40], token.Insert(8, " ")];
+        foreach (string damaged in variants)
             await AssertAsync("400 InvalidToken", wide with { Token = damaged });
         await AssertAsync("200", wide);
 
