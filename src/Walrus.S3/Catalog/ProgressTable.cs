@@ -27,6 +27,9 @@ internal sealed class ProgressTable(CatalogDatabase catalog, ISqlEngine engine)
     /// <summary>The key for the times at which the access keys were last used.</summary>
     public const long KeyUses = -11;
 
+    /// <summary>The key for the times at which expired access keys were first noticed.</summary>
+    public const long ExpiredKeys = -21;
+
     /// <summary>The key of the row that says that the derived root key was replaced. See <see cref="RevokedKeys"/>.</summary>
     public const long ReplacedRoot = -20;
 

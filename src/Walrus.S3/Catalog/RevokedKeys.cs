@@ -20,7 +20,7 @@ internal static class RevokedKeys
     public static string EntryOf(string id, long createdMilliseconds) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{createdMilliseconds} {id}"))), 0, 8);
 
-    /// <summary>Lists the entries, oldest first.</summary>
+    /// <summary>Lists the entries in the order in which a full list forgets them.</summary>
     public static async Task<string[]> ListRevokedKeysAsync(this SqlSession db)
     {
         string[] saved = await ReadSavedAsync(db);
@@ -32,17 +32,26 @@ internal static class RevokedKeys
     {
         if (await db.FindAccessKeyAsync(id) is not { } key)
             return false;
-        await db.AddRevokedKeysAsync(EntryOf(key.Id, key.Created.ToUnixTimeMilliseconds()));
+        await db.AddRevokedKeysAsync(EntryOf(key));
         return await db.TryDeleteKeyAsync(id);
     }
 
-    public static async Task AddRevokedKeysAsync(this SqlSession db, params IEnumerable<string> entries)
+    /// <summary>
+    /// Deletes expired keys for good, because a backup may be older than their end. Their entries go first, so that they never displace
+    /// those of keys that have leaked.
+    /// </summary>
+    public static async Task RevokeExpiredKeysAsync(this SqlSession db, IReadOnlyList<StoredKey> keys)
     {
-        string[] saved = await ReadSavedAsync(db), all = [.. saved.Union(entries)];
-        if (all.Length == saved.Length)
-            return;
-        string[] kept = [.. all.Where((entry, index) => entry == DerivedRoot || index >= all.Length - MaxKeys)];
-        db.SaveNote(NoteRows.RevokedKeys, JsonSerializer.Serialize(kept));
+        foreach (StoredKey key in keys)
+            await db.TryDeleteKeyAsync(key.Id);
+        string[] saved = await ReadSavedAsync(db);
+        SaveIfLonger(db, saved, [.. keys.Select(static key => EntryOf(key)).Except(saved), .. saved]);
+    }
+
+    public static async Task AddRevokedKeysAsync(this SqlSession db, params IReadOnlyList<string> entries)
+    {
+        string[] saved = await ReadSavedAsync(db);
+        SaveIfLonger(db, saved, [.. saved.Except(entries).Union(entries)]);
     }
 
     /// <summary>Deletes the keys that a backup has brought back although they were revoked, and remembers all entries.</summary>
@@ -51,7 +60,7 @@ internal static class RevokedKeys
         HashSet<string> revoked = [.. entries];
         foreach (StoredKey key in await db.ListKeysAsync())
         {
-            if (revoked.Contains(EntryOf(key.Id, key.Created.ToUnixTimeMilliseconds())))
+            if (revoked.Contains(EntryOf(key)))
                 await db.TryDeleteKeyAsync(key.Id);
         }
 
@@ -66,6 +75,16 @@ internal static class RevokedKeys
 
     public static void SaveLocalRootNote(this SqlSession db) =>
         db.Execute("INSERT INTO progress VALUES ($1, 0, '') ON CONFLICT (bucket) DO NOTHING", ProgressTable.ReplacedRoot);
+
+    private static string EntryOf(StoredKey key) => EntryOf(key.Id, key.Created.ToUnixTimeMilliseconds());
+
+    private static void SaveIfLonger(SqlSession db, string[] saved, string[] all)
+    {
+        if (all.Length == saved.Length)
+            return;
+        string[] kept = [.. all.Where((entry, index) => entry == DerivedRoot || index >= all.Length - MaxKeys)];
+        db.SaveNote(NoteRows.RevokedKeys, JsonSerializer.Serialize(kept));
+    }
 
     private static async Task<string[]> ReadSavedAsync(SqlSession db) =>
         await db.FindNoteAsync(NoteRows.RevokedKeys) is { } document ? JsonSerializer.Deserialize<string[]>(document)! : [];

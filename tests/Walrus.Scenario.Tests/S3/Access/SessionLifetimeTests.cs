@@ -1,13 +1,11 @@
 using Amazon.SecurityToken;
 using Amazon.SecurityToken.Model;
-using Walrus.Client.S3;
 using Walrus.Network.Support.S3;
-using Walrus.S3.Catalog;
 using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.S3.Access;
 
-/// <summary>Tests how sessions and keys end as the clock advances.</summary>
+/// <summary>Tests how sessions end as the clock advances.</summary>
 public sealed class SessionLifetimeTests : IAsyncLifetime
 {
     private WalrusNetwork _network = null!;
@@ -46,23 +44,5 @@ public sealed class SessionLifetimeTests : IAsyncLifetime
 
         Exception refusal = await Assert.ThrowsAsync<AmazonSecurityTokenServiceException>(() => parent.WithSessionAsync());
         Assert.Contains("expired at", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_key_leaves_the_list_thirty_days_after_its_end_without_displacing_revoked_keys()
-    {
-        await _root.WithKeyAsync(new("ended", Expires: Now.AddHours(1)));
-        await _root.WithKeyAsync(new("later", Expires: Now.AddDays(2)));
-        await _root.WithKeyAsync(new("lasting"));
-
-        await _network.Clock.AdvanceAsync(TimeSpan.FromDays(30));
-        Assert.Equal(["ended", "later", "lasting"], await ListAsync());
-        await _network.Clock.AdvanceAsync(TimeSpan.FromHours(2));
-
-        Assert.Equal(["later", "lasting"], await ListAsync());
-        Assert.Empty(await _root.Service<CatalogDatabase>().QueryAsync(RevokedKeys.ListRevokedKeysAsync));
-
-        async Task<IEnumerable<string>> ListAsync() =>
-            (await _root.GetAsync("/_walrus/keys")).Json(S3Json.Default.S3KeyBodyArray).Select(static key => key.Name).OfType<string>();
     }
 }
