@@ -56,5 +56,5 @@ internal static class ExtentOwners
         blobs, smallBytes);
 
     private static long[] ExtentsOf(byte[] parts) =>
-        [.. Part.Decode(parts).SelectMany(static part => part.Segments).Select(static segment => segment.Extent)];
+        [.. new EncodedParts(parts).Segments.Select(static segment => segment.Extent)];
 }

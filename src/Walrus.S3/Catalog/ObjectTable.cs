@@ -87,6 +87,11 @@ internal static class ObjectTable
             Read, bucket.Id, key.ToUtf8(), RowOf(version) ?? 0, version);
     }
 
+    /// <summary>Returns whether a version still has its place and its bytes. This does not fetch its parts, which can be long.</summary>
+    public static async Task<bool> IsUnchangedAsync(this SqlSession db, StoredObject version) => await db.NumberAsync(
+        $"SELECT id FROM {TableOf(version)} WHERE id = $1 AND modified = $2 AND first_extent = $3",
+        version.Summary.Id, version.Summary.Modified, FirstExtentOf(version) ?? 0) != 0;
+
     /// <summary>Finds current and noncurrent versions by row id, including their parts.</summary>
     public static Task<List<StoredObject>> FindVersionsAsync(this SqlSession db, IEnumerable<long> ids) => db.QueryAsync(
         $"SELECT {OfCurrent} FROM object o WHERE o.id {db.InList} UNION ALL SELECT {OfOld} FROM object_version o WHERE o.id {db.InList}",

@@ -108,8 +108,8 @@ internal sealed class ObjectReader(SqlColumns columns)
     /// <summary>Reads a version, or returns null if the outer join found none.</summary>
     public StoredObject? Find(DbDataReader row) => row.IsDBNull(_key) ? null : Read(row);
 
-    public StoredObject Read(DbDataReader row) =>
-        new(_summary.Read(row), StoredHeaders.Decode(row.GetString(_headers)), Part.Decode((byte[])row[_parts]), row[_upload] as string);
+    public StoredObject Read(DbDataReader row) => new(
+        _summary.Read(row), StoredHeaders.Decode(row.GetString(_headers)), new EncodedParts((byte[])row[_parts]), row[_upload] as string);
 }
 
 /// <summary>Reads <see cref="ExtentTable.Columns"/>.</summary>

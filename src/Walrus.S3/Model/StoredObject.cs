@@ -51,7 +51,10 @@ internal sealed record ObjectSummary(
 internal sealed record StoredObject(
     ObjectSummary Summary, Dictionary<string, string> Headers, IReadOnlyList<Part> Parts, string? Upload = null)
 {
-    public IEnumerable<Segment> Segments => Parts.SelectMany(static part => part.Segments);
+    public IEnumerable<Segment> Segments => EncodedParts.Of(Parts).Segments;
+
+    /// <summary>The byte range of each part in the object.</summary>
+    public IEnumerable<ByteRange> PartRanges => EncodedParts.Of(Parts).Ranges;
 
     /// <summary>The version's attributes, or null for a delete marker.</summary>
     public ObjectAttributes? LiveAttributes => Summary.IsMarker ? null : Summary.Attributes;
@@ -68,31 +71,31 @@ internal sealed record StoredObject(
     public static StoredObject Marker(string key, DateTimeOffset modified, string? version = null) =>
         new(new ObjectSummary(key, modified, Size: 0, ETag: "", ChecksumAlgorithm.Default, Checksum: "") { Version = version }, [], []);
 
-    /// <summary>Returns each part with its byte range in the object.</summary>
-    public IEnumerable<(Part Part, ByteRange Range)> LocateParts()
+    /// <summary>Returns the part that has exactly this range, or null if there is none.</summary>
+    public Part? FindPart(ByteRange range)
     {
-        long offset = 0;
-        foreach (Part part in Parts)
+        foreach ((int index, ByteRange other) in PartRanges.TakeWhile(other => other.Offset <= range.Offset).Index())
         {
-            yield return (part, new ByteRange(offset, part.Size));
-            offset += part.Size;
+            if (other == range)
+                return Parts[index];
         }
+
+        return null;
     }
 
     /// <summary>Returns the segments that cover a range, trimmed to that range.</summary>
-    public List<Segment> Slice(ByteRange range)
+    public IEnumerable<Segment> Slice(ByteRange range)
     {
-        List<Segment> slice = [];
         long offset = 0;
         foreach (Segment segment in Segments)
         {
             long start = Math.Max(range.Offset, offset), end = Math.Min(range.End, offset + segment.Length);
             if (start < end)
-                slice.Add(new Segment(segment.Extent, segment.Offset + start - offset, end - start));
+                yield return new Segment(segment.Extent, segment.Offset + start - offset, end - start);
             offset += segment.Length;
+            if (offset >= range.End)
+                yield break;
         }
-
-        return slice;
     }
 }
 
@@ -113,46 +116,9 @@ internal sealed record Part(int Number, Dictionary<ChecksumAlgorithm, byte[]> Ch
         ? ChecksumAlgorithm.Md5.Hash([Convert.FromBase64String(check), Checksums[ChecksumAlgorithm.Md5]])
         : Checksums[ChecksumAlgorithm.Md5];
 
-    public static byte[] Encode(IEnumerable<Part> parts)
-    {
-        using MemoryStream bytes = new();
-        using BinaryWriter writer = new(bytes);
-        foreach (Part part in parts)
-        {
-            WriteNumbers(part.Number, part.Checksums.Count, part.Segments.Count);
-            foreach ((ChecksumAlgorithm algorithm, byte[] value) in part.Checksums)
-            {
-                writer.Write(algorithm.Name);
-                writer.Write([(byte)value.Length, .. value]);
-            }
+    public static byte[] Encode(IEnumerable<Part> parts) => EncodedParts.Of(parts).Bytes;
 
-            foreach (Segment segment in part.Segments)
-                WriteNumbers(segment.Extent, segment.Offset, segment.Length);
-        }
-
-        return bytes.ToArray();
-
-        void WriteNumbers(params long[] numbers) => Array.ForEach(numbers, writer.Write7BitEncodedInt64);
-    }
-
-    public static List<Part> Decode(byte[] bytes)
-    {
-        using BinaryReader reader = new(new MemoryStream(bytes));
-        List<Part> parts = [];
-        while (reader.BaseStream.Position < bytes.Length)
-        {
-            (long number, long checksums, Segment[] segments) = (ReadNumber(), ReadNumber(), new Segment[ReadNumber()]);
-            parts.Add(new Part((int)number, [], segments));
-            for (int index = 0; index < checksums; index++)
-                parts[^1].Checksums.Add(ChecksumAlgorithm.Parse(reader.ReadString()), reader.ReadBytes(reader.ReadByte()));
-            for (int index = 0; index < segments.Length; index++)
-                segments[index] = new Segment(ReadNumber(), ReadNumber(), ReadNumber());
-        }
-
-        return parts;
-
-        long ReadNumber() => reader.Read7BitEncodedInt64();
-    }
+    public static List<Part> Decode(byte[] bytes) => [.. new EncodedParts(bytes)];
 }
 
 /// <summary>The headers and attributes of a new object.</summary>

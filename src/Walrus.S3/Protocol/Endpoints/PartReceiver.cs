@@ -57,8 +57,8 @@ internal sealed class PartReceiver(
         return source;
     }
 
-    /// <summary>Returns whether a copy can share its source's extents, which requires the same encryption and encoding.</summary>
-    public async ValueTask<bool> CanShareAsync(S3Request request, ObjectAttributes target)
+    /// <summary>Returns whether a copy can share segments of its source, which requires the same encryption and encoding.</summary>
+    public async ValueTask<bool> CanShareAsync(S3Request request, ObjectAttributes target, IEnumerable<Segment> segments)
     {
         (Bucket from, Bucket to) = (request.Source!.Bucket, request.Bucket);
         if (!HasSameEncryption(request, target) || from.Encoding != to.Encoding)
@@ -71,7 +71,7 @@ internal sealed class PartReceiver(
             return from.Settings.HasLock || !to.Settings.HasLock;
 
         // The source's bucket may still be converting from a weaker encoding.
-        IEnumerable<long> ids = request.Source.Object.Segments.Select(static segment => segment.Extent);
+        IEnumerable<long> ids = segments.Select(static segment => segment.Extent);
         List<Extent> extents = await catalog.QueryAsync(db => db.FindExtentsAsync(ids));
         return !extents.Exists(extent => extent.Location is { } place && account.EncodingOf(place.Blob).IsWeakerThan(to.Encoding));
     }
@@ -90,10 +90,10 @@ internal sealed class PartReceiver(
     public async Task<NewPart> CopyAsync(S3Request request, ByteRange range, ObjectAttributes target, ChecksumAlgorithm algorithm)
     {
         (CopySource source, CustomerKey? sourceKey) = (request.Source!, FindSourceKey(request));
-        List<Segment> segments = source.Object.Slice(range);
+        List<Segment> segments = [.. source.Object.Slice(range)];
         CustomerKey? key = EncryptionHeaders.RequireCustomerKey(request, target);
         using Digests digests = new(algorithm);
-        if (!await CanShareAsync(request, target))
+        if (!await CanShareAsync(request, target, segments))
         {
             await using ContentStore.Upload upload = await StartAsync(request, target, range.Length);
             await ReadAsync(upload.WriteAsync);
@@ -101,8 +101,7 @@ internal sealed class PartReceiver(
         }
 
         await store.AdmitRowsAsync(RowSize.Fixed + segments.Count * RowSize.OfSegment, request.Aborted);
-        (Part? known, _) = source.Object.LocateParts().FirstOrDefault(
-            part => part.Range == range && part.Part.Checksums.ContainsKey(algorithm));
+        Part? known = source.Object.FindPart(range) is { } part && part.Checksums.ContainsKey(algorithm) ? part : null;
         if (known is null)
             await ReadAsync(static _ => ValueTask.CompletedTask);
         NewContent shared = new(Stored: [], Shared: segments) { SourceBucket = source.Bucket.Id };

@@ -118,7 +118,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         // Read the object and its extents in one transaction, so that they cannot be overwritten between the two reads.
         return await catalog.ReadAsync(async db =>
         {
-            StoredObject current = await FindAgainAsync(db, request);
+            StoredObject current = await db.IsUnchangedAsync(found) ? found : await FindAgainAsync(db, request);
             return (await db.LocateAsync(Select(current)), IsLocked(current));
         });
 
@@ -216,7 +216,7 @@ internal sealed class ReadEndpoints(S3Setup setup, CatalogDatabase catalog, Cont
         null => null,
         _ when request.Header("Range") is not null =>
             throw S3Exception.InvalidRequest("A request cannot have both a Range header and a partNumber."),
-        long number when number <= found.Parts.Count => found.LocateParts().ElementAt((int)number - 1),
+        long number when number <= found.Parts.Count => (found.Parts[(int)number - 1], found.PartRanges.ElementAt((int)number - 1)),
         long number => throw new S3Exception(416, "InvalidPartNumber", $"There is no part {number}: the object has {found.Parts.Count}."),
     };
 

@@ -63,7 +63,7 @@ internal sealed class WriteEndpoints(
         await locks.FinishEarlierAttemptAsync(request, metadata.Attributes, original.Size);
         ChecksumAlgorithm algorithm = wanted ?? original.Algorithm;
         bool keepsParts = original.Size > MaxHashedCopy && algorithm == original.Algorithm
-            && await parts.CanShareAsync(request, metadata.Attributes);
+            && await parts.CanShareAsync(request, metadata.Attributes, source.Segments);
         Task<ObjectSummary> copying = keepsParts ? ShareAsync(request, source, metadata) : StoreCopyAsync();
         ObjectSummary stored = await request.KeepAliveAsync(SecureAsync(request, copying), clock.Underlying);
         if (!request.Response.HasStarted)
