@@ -62,8 +62,7 @@ internal sealed class WriteEndpoints(
         RequireReplaceable(request, request.Bucket, request.Found.Object, original.Size);
         await locks.FinishEarlierAttemptAsync(request, metadata.Attributes, original.Size);
         ChecksumAlgorithm algorithm = wanted ?? original.Algorithm;
-        bool keepsParts = original.Size > MaxHashedCopy && algorithm == original.Algorithm
-            && await parts.CanShareAsync(request, metadata.Attributes, source.Segments);
+        bool keepsParts = MayKeepParts(request, wanted) && await parts.CanShareAsync(request, metadata.Attributes, source.Segments);
         Task<ObjectSummary> copying = keepsParts ? ShareAsync(request, source, metadata) : StoreCopyAsync();
         ObjectSummary stored = await request.KeepAliveAsync(SecureAsync(request, copying), clock.Underlying);
         if (!request.Response.HasStarted)
@@ -87,6 +86,20 @@ internal sealed class WriteEndpoints(
         Conditions.RequireForWrite(request, current);
         bool freesCurrent = current is { Version: null } && bucket.Settings.Versioning != Versioning.Enabled;
         bucket.RequireRoomFor(size - (freesCurrent ? current!.Size : 0));
+    }
+
+    /// <summary>
+    /// Returns whether a copy may keep its source's parts, ETag and checksum, so that no byte is read. A multipart object that is copied
+    /// onto its own key keeps them, unless the request asks for a checksum of all its bytes that it does not have.
+    /// </summary>
+    private static bool MayKeepParts(S3Request request, ChecksumAlgorithm? wanted)
+    {
+        CopySource source = request.Source!;
+        ObjectSummary original = source.Object.Summary;
+        if ((wanted ?? original.Algorithm) != original.Algorithm)
+            return false;
+        bool hasSameKey = source.Bucket.Id == request.Bucket.Id && original.Key == request.Key;
+        return original.Size > MaxHashedCopy || (hasSameKey && original.IsMultipart && (wanted is null || !original.IsComposite));
     }
 
     private static bool ChangesSomething(S3Request request)
@@ -115,7 +128,7 @@ internal sealed class WriteEndpoints(
     /// <summary>Creates a copy that shares the source object's parts.</summary>
     private async Task<ObjectSummary> ShareAsync(S3Request request, StoredObject source, ObjectMetadata metadata)
     {
-        await store.AdmitRowsAsync(RowSize.Fixed, request.Aborted);
+        await store.AdmitRowsAsync(RowSize.Fixed + Part.Encode(source.Parts).Length, request.Aborted);
         await locks.RequirePossibleAsync(request, metadata.Attributes, source.Segments);
         return await locks.CommitAsync(request, CommitSharedAsync);
 

@@ -3,6 +3,7 @@ using Amazon.S3;
 using Amazon.S3.Transfer;
 using Walrus.Client.S3;
 using Walrus.Network.Support.S3;
+using Walrus.Testing;
 
 namespace Walrus.Scenario.Tests.S3.Protocol;
 
@@ -67,6 +68,51 @@ public sealed class MultipartTests(Networks networks)
             $"x-amz-copy-source: {bucket.Name}/source|x-amz-copy-source-range: bytes={range}")).All("ETag")[0]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_copy_onto_itself_keeps_the_parts_and_reads_no_byte(bool isVersioned)
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        if (isVersioned)
+            await bucket.SetAsync("?versioning", "VersioningConfiguration", "<Status>Enabled</Status>");
+        Reply original = await StoreInPartsAsync(bucket, "");
+
+        // Without nodes, a copy that read a single stored byte would fail.
+        foreach (WalrusTestNode node in network.Nodes)
+            await node.StopAsync();
+        Reply copy = await bucket.PutAsync(
+            "key", [], $"x-amz-copy-source: {bucket.Name}/key|x-amz-metadata-directive: REPLACE|x-amz-meta-color: red");
+        foreach (WalrusTestNode node in network.Nodes)
+            await node.StartAsync();
+        if (isVersioned)
+            await bucket.DeleteAsync($"key?versionId={original.Headers["x-amz-version-id"]}");
+        await bucket.WaitAsync(minutes: 40);
+
+        Assert.Equal(original.All("ETag"), copy.All("ETag"));
+        Assert.Equal(original.All("ChecksumCRC64NVME"), copy.All("ChecksumCRC64NVME"));
+        Reply part = (await bucket.SendAsync("GET key?partNumber=2")).Is("206");
+        Assert.Equal(Last, part.Body);
+        Assert.Equal("red", part.Headers["x-amz-meta-color"]);
+        await bucket.AssertHoldsAsync("key", Whole);
+    }
+
+    [Theory]
+    [InlineData("key", "", "|x-amz-checksum-algorithm: SHA256")]
+    [InlineData("key", "x-amz-checksum-algorithm: SHA256", "|x-amz-checksum-algorithm: SHA256")]
+    [InlineData("other", "x-amz-checksum-algorithm: SHA256", "")]
+    public async Task A_copy_to_another_key_or_for_a_new_checksum_has_the_digests_of_the_whole(string key, string ofUpload, string ofCopy)
+    {
+        TestBucket bucket = await networks.CreateBucketAsync();
+        await StoreInPartsAsync(bucket, ofUpload);
+
+        Reply copy = await bucket.PutAsync(key, [], $"x-amz-copy-source: {bucket.Name}/key{ofCopy}");
+
+        Assert.Equal([$"\"{Convert.ToHexStringLower(MD5.HashData(Whole))}\""], copy.All("ETag"));
+        Assert.Equal([Convert.ToBase64String(SHA256.HashData(Whole))], copy.All("ChecksumSHA256"));
+    }
+
     [Theory, MemberData(nameof(Networks.Both), MemberType = typeof(Networks))]
     public async Task Uploads_are_listed_page_by_page(Database database)
     {
@@ -92,6 +138,14 @@ public sealed class MultipartTests(Networks networks)
 
     [Fact, Suite(Suite.Scale)]
     public Task TransferUtility_round_trips_100_MB_in_memory() => TransferAsync(100_000_000);
+
+    private static async Task<Reply> StoreInPartsAsync(TestBucket bucket, string headers)
+    {
+        string upload = await bucket.StartUploadAsync("key", headers);
+        Reply first = await bucket.PutAsync($"key?uploadId={upload}&partNumber=1", First);
+        Reply last = await bucket.PutAsync($"key?uploadId={upload}&partNumber=2", Last);
+        return (await bucket.CompleteAsync("key", upload, [(1, first.Headers["ETag"]), (2, last.Headers["ETag"])])).Is("200");
+    }
 
     private async Task TransferAsync(int size)
     {
