@@ -6,6 +6,9 @@ namespace Walrus.Core.Merkle;
 /// <summary>
 /// Computes Merkle tree hashes in batches, without allocating. The methods throw an <see cref="ArgumentException"/> if a span is too short.
 /// </summary>
+/// <remarks>
+/// Most columns of a small quilt are empty, so that whole batches repeat one input. Such a batch is hashed once.
+/// </remarks>
 internal static unsafe class MerkleHasher
 {
     private const int DigestSize = Bytes32.Length;
@@ -55,8 +58,14 @@ internal static unsafe class MerkleHasher
             MerkleArguments.RequireNodes(rights, count, nameof(rights));
         MerkleArguments.RequireNodes(parents, count, nameof(parents));
         ReadOnlySpan<byte> empty = EmptyNode;
+        bool repeats = Repeats(lefts, DigestSize) && (rights.IsEmpty || Repeats(rights[..lefts.Length], DigestSize));
+        int hashed = repeats ? 1 : count;
         fixed (byte* left = lefts, right = rights.IsEmpty ? empty : rights, target = parents)
-            LaneHasher.For(count).HashInner(left, DigestSize, right, rights.IsEmpty ? 0 : DigestSize, count, target);
+        {
+            LaneHasher.For(hashed).HashInner(left, DigestSize, right, rights.IsEmpty ? 0 : DigestSize, hashed, target);
+            if (repeats)
+                new Span<Bytes32>(target, count).Fill(*(Bytes32*)target);
+        }
     }
 
     /// <summary>
@@ -96,6 +105,13 @@ internal static unsafe class MerkleHasher
         int leaves = MerkleArguments.RequireNodes(leafDigests) / roots.Length, width = (leaves + 1) / 2;
         ArgumentOutOfRangeException.ThrowIfLessThan(leaves, 2, nameof(leafDigests));
         MerkleArguments.RequireNodes(scratch, roots.Length * width, nameof(scratch));
+        if (Repeats(leafDigests, leaves * DigestSize))
+        {
+            RootsOf(leafDigests[..(leaves * DigestSize)], scratch, roots[..1]);
+            roots.Fill(roots[0]);
+            return;
+        }
+
         fixed (byte* bottom = leafDigests, above = scratch)
         fixed (Bytes32* across = roots)
         {
@@ -106,6 +122,10 @@ internal static unsafe class MerkleHasher
                 roots[tree] = new Bytes32(scratch.Slice(tree * width * DigestSize, DigestSize));
         }
     }
+
+    // Returns whether the bytes are several copies of their first `period` bytes. For ordinary content, the first comparison decides.
+    private static bool Repeats(ReadOnlySpan<byte> bytes, int period) =>
+        bytes.Length > period && bytes[period..].SequenceEqual(bytes[..^period]);
 
     // Hashes one level of every tree. The strides are the distances between trees, measured in nodes. `across` is scratch space for one
     // node per tree.
