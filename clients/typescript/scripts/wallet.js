@@ -11,7 +11,7 @@ const { outputFiles } = await build({
   format: 'esm',
   target: 'es2025',
   // The client loads these only to verify blobs and proofs, and the wallet trusts its gateway.
-  external: ['@mysten/walrus-wasm', 'node:*', '*/light-client.ts', '*/compact.ts'],
+  external: ['@mysten/walrus-wasm', 'node:*', '*/light-client.ts', '*/compact.ts', '*/rows.ts'],
   minify: true,
   lineLimit: 120,
   banner: { js: '// Generated from clients/typescript/wallet. Run `node scripts/wallet.js` in clients/typescript to update it.' },

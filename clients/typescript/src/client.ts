@@ -42,16 +42,16 @@ export class WalrusClient {
   }
 
   /**
-   * Reads a blob, or a range of it, into memory. A blob with the full encoding can be verified only as a whole, so all of it is fetched
-   * unless the gateway is trusted.
+   * Reads a blob, or a range of it, into memory. To verify a range, it fetches the rows that the range touches, or all of a blob with
+   * the full encoding if more than half is wanted.
    */
   async read(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<Bytes> {
     return collect(this.#reader(blobId, options)(options.signal));
   }
 
   /**
-   * Streams all or part of a blob. If the blob uses the full encoding and the gateway is not trusted, the whole blob is downloaded first to
-   * verify its id.
+   * Streams all or part of a blob. For more than half of a blob with the full encoding, the whole blob is downloaded first to verify its
+   * id, unless the gateway is trusted.
    */
   async openRead(blobId: string, options: ReadOptions & TrustOptions = {}): Promise<ReadableStream<Bytes>> {
     return openStream(this.#reader(blobId, options), options.signal);
@@ -68,7 +68,7 @@ export class WalrusClient {
     const { encryption } = network.options;
     return async function* (signal: AbortSignal | undefined) {
       // Verify the blob id even for encrypted content, because a gateway could send another blob that was encrypted with the same key.
-      const blob = await openBlob(network, id, isTrusted, signal);
+      const blob = await openBlob(network, id, range, isTrusted, signal);
       yield* encryption ? encryption.decrypt(blob, range) : blob.read(range);
     };
   }

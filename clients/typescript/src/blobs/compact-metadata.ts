@@ -1,19 +1,16 @@
 // Verifies the content of a compact or balanced blob against the row hashes in its metadata, without erasure coding (specification:
 // compact 1.3 and 1.4).
 
-import { batches, itemAt } from '../arrays.ts';
+import { itemAt } from '../arrays.ts';
 import { BcsReader } from '../encoding/bcs-reader.ts';
 import { ledgerHash } from '../encoding/hashes.ts';
 import { toBlobId } from '../encoding/ids.ts';
 import { demand } from '../errors.ts';
 import { compactGeometry, maxBlobSize } from './geometry.ts';
+import { HASH_SIZE, leafOf, NO_SIBLING, rootOf, symbolsOf } from './merkle.ts';
 
-const HASH_SIZE = 32;
 const COMPACT = 64;
 const BALANCED = 65;
-const LEAF = Uint8Array.of(0);
-const INNER = Uint8Array.of(1);
-const NO_SIBLING = new Uint8Array(HASH_SIZE);
 
 /** Metadata that matches its blob id. */
 export interface CompactMetadata {
@@ -70,19 +67,9 @@ export function matchesContent(metadata: CompactMetadata, content: Uint8Array): 
 }
 
 function matchesLeaves({ rowHashes }: CompactMetadata, index: number, leaves: readonly Uint8Array[]): boolean {
-  return ledgerHash(LEAF, ...leaves).toHex() === itemAt(rowHashes, index).toHex();
+  return leafOf(...leaves).toHex() === itemAt(rowHashes, index).toHex();
 }
 
-/** Hashes each symbol of a row. The last row may be short, and is then padded with zeros. */
-function leavesOf({ symbolSize, rowSize }: CompactMetadata, bytes: Uint8Array): Uint8Array[] {
-  const row = new Uint8Array(rowSize);
-  row.set(bytes);
-  const leaves: Uint8Array[] = [];
-  for (let offset = 0; offset < rowSize; offset += symbolSize) leaves.push(ledgerHash(LEAF, row.subarray(offset, offset + symbolSize)));
-  return leaves;
-}
-
-function rootOf(nodes: readonly Uint8Array[]): Uint8Array {
-  if (nodes.length === 1) return itemAt(nodes, 0);
-  return rootOf(batches(nodes, 2).map((pair) => ledgerHash(INNER, itemAt(pair, 0), pair[1] ?? NO_SIBLING)));
+function leavesOf(metadata: CompactMetadata, bytes: Uint8Array): Uint8Array[] {
+  return symbolsOf(metadata, bytes).map((symbol) => leafOf(symbol));
 }

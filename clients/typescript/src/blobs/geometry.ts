@@ -19,8 +19,14 @@ export function maxBlobSize(shards: number): number {
 /** The space that a blob takes on all nodes together. */
 export function encodedLength(size: number, shards: number): number {
   const [primary, secondary] = sourceSymbols(shards);
+  return shards * ((primary + secondary) * fullGeometry(size, shards).symbolSize + 64 * shards + 32);
+}
+
+/** Returns the sizes of a full blob's symbols and rows. Its rows are its first primary slivers. */
+export function fullGeometry(size: number, shards: number) {
+  const [primary, secondary] = sourceSymbols(shards);
   const symbolSize = 2 * Math.ceil(Math.max(size, 1) / (2 * primary * secondary));
-  return shards * ((primary + secondary) * symbolSize + 64 * shards + 32);
+  return { symbolSize, rowSize: secondary * symbolSize };
 }
 
 /** Returns the number of rows in a compact or balanced blob, and the sizes of its symbols and rows (specification: compact 1.1). */

@@ -3,18 +3,25 @@ import { WalrusError } from '../errors.ts';
 import type { Gateway } from '../gateway/gateway.ts';
 import { findReportedEncoding } from '../ledger/queries.ts';
 import type { Network } from '../network.ts';
-import { collect, type StoredBlob, WHOLE } from '../streams.ts';
+import { collect, type Range, type StoredBlob, WHOLE } from '../streams.ts';
 import { download } from './download.ts';
 import { maxBlobSize } from './geometry.ts';
 
 /**
- * Opens a blob and, unless `isTrusted` is set, verifies it. A compact or balanced blob is verified row by row. A full blob can be
- * verified only as a whole, so all of it is fetched first.
+ * Opens a blob for a read of about this range and, unless `isTrusted` is set, verifies it. A compact or balanced blob, or a range of at
+ * most half of a full one, is verified row by row. Otherwise all of the blob is fetched first.
  */
-export async function openBlob(network: Network, blobId: string, isTrusted: boolean, signal: AbortSignal | undefined): Promise<StoredBlob> {
+export async function openBlob(
+  network: Network,
+  blobId: string,
+  wanted: Range,
+  isTrusted: boolean,
+  signal: AbortSignal | undefined,
+): Promise<StoredBlob> {
   if (isTrusted) return openUnchecked(network.gateway, blobId, signal);
-  const compact = await network.findCompactBlob(blobId, signal);
-  if (compact) return { read: (range) => compact.read(range, signal), findSize: () => Promise.resolve(compact.size) };
+  const { openRows } = await import('./rows.ts');
+  const rows = await openRows(network.gateway, blobId, await network.getShards(signal), wanted, signal);
+  if (rows) return rows;
 
   const bytes = await collect(download(network.gateway, blobId, WHOLE, signal), maxBlobSize(await network.getShards(signal)));
   await requireFullBlob(network, blobId, bytes, signal);

@@ -31,7 +31,7 @@ export async function checkBlobId(item: BlobCase): Promise<void> {
   assert.equal(await computeBlobId(bytes, item.n_shards), item.blob_id);
 }
 
-function generate(generator: Generator, size: number): Uint8Array {
+export function generate(generator: Generator, size: number): Uint8Array {
   const bytes = new Uint8Array(size);
   if (generator.kind === 'constant') return bytes.fill(generator.value);
   if (generator.kind === 'affine') return bytes.map((_, index) => generator.a * index + generator.b);
