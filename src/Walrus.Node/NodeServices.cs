@@ -31,6 +31,7 @@ internal static class NodeServices
         services.AddSingleton<NodeHealers>();
         services.AddSingleton<FormerOwners>().AddSingleton<NewOwners>().AddSingleton<ShardRelease>();
         services.AddSingleton<BundleTransfer>();
+        services.AddSingleton<NeighborTransfer>();
 
         services.AddSingleton(CreateChallengeMembers);
         services.AddSingleton<Walrus.Runtime.Operations.Outlook.IOutlookSource, Challenges.ChallengeOutlook>();
@@ -62,6 +63,7 @@ internal static class NodeServices
             Needed = Get<NeededBlobs>(),
             Columns = Get<ColumnRebuild>(),
             Transfer = Get<BundleTransfer>(),
+            Neighbors = Get<NeighborTransfer>(),
         };
 
         T Get<T>() where T : notnull => services.GetRequiredService<T>();

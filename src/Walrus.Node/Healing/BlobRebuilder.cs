@@ -62,6 +62,9 @@ internal sealed partial class BlobRebuilder(
     /// </summary>
     internal BundleTransfer? Transfer { get; init; }
 
+    /// <summary>Fetches slivers from the other nodes of this process, if nothing else helps.</summary>
+    internal NeighborTransfer? Neighbors { get; init; }
+
     /// <summary>
     /// Durably stores the parts of the blob that the node lacks, and returns the rebuilt shards. If the blob is inconsistent, this is
     /// reported to the ledger and the result is empty.
@@ -260,6 +263,17 @@ internal sealed partial class BlobRebuilder(
         return RunStepAsync(node, bytes, work => Transfer.FetchAsync(node, metadata, incoming, isLastResort, work));
     }
 
+    private async Task CopyFromNeighborsAsync(LocalNode node, VerifiedBlobMetadata metadata)
+    {
+        if (Neighbors is null)
+            return;
+        foreach (IGrouping<LocalNode, SliverKey> held in Neighbors.Find(node, metadata.BlobId, Lost(node, metadata)))
+        {
+            long bytes = BundleTransfer.MemoryOf(metadata, held.Count());
+            await RunStepAsync(node, bytes, work => Neighbors.CopyAsync(node, metadata, held, work));
+        }
+    }
+
     private async Task<ShardIndex[]> RecoverAllAsync(LocalNode node, VerifiedBlobMetadata metadata, CancellationToken cancellationToken)
     {
         HashSet<ShardIndex> rebuilt = [];
@@ -279,6 +293,7 @@ internal sealed partial class BlobRebuilder(
         {
             // If most shards have moved, a slow former owner may be the only source.
             await TransferAsync(node, metadata, isLastResort: true);
+            await CopyFromNeighborsAsync(node, metadata);
             if (Lost(node, metadata).Length > 0)
                 throw;
         }
