@@ -3,7 +3,7 @@ using System.Text;
 using Walrus.Client.Files;
 using Walrus.Core.Bcs;
 using Walrus.Core.Signatures;
-using Walrus.Hosting.Growth;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Serving;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
@@ -43,7 +43,9 @@ internal sealed class KeyFiles() : SortedDictionary<string, byte[]>(StringCompar
     /// <summary>Merges an older set of files into this one. If a file differs, the older version is kept under another name.</summary>
     public void AddOlder(KeyFiles older)
     {
-        foreach ((string name, byte[] content) in older)
+        // A node that has left runs again after a restore of an older ledger, so only the newest set may say that it has left.
+        bool hasNewer = Count > 0;
+        foreach ((string name, byte[] content) in older.Where(file => !hasNewer || !NodeNotes.SaysLeft(file.Key)))
         {
             // For the settings file, keep only the newest version.
             if (TryAdd(name, content) || name == ServedFolder.SettingsName)

@@ -2,7 +2,6 @@ using Walrus.Client.Json;
 using Walrus.Core.Files;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Files;
-using Walrus.Hosting.Growth;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.S3.Catalog;

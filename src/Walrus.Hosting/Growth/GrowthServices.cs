@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Outlook;
@@ -13,9 +14,10 @@ internal static class GrowthServices
     {
         if (options is not { IsCluster: false, HostsOneNode: false, Ledger: null, Journal: not StorageKind.Memory })
             return;
-        if (disks.Leaving is [] && new NodeNotes(options.KeysFolder).ListFiles() is [])
+        NodeNotes notes = new(options.KeysFolder);
+        if (disks.Leaving is [] && notes.ListFiles() is [])
             return;
-        services.AddSingleton<ServerAccounts>();
+        services.AddSingleton(notes).AddSingleton<ServerAccounts>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeArrivals>(provider, options)).AddJob<NodeArrivals>();
         services.AddSingleton(provider => ActivatorUtilities.CreateInstance<NodeDepartures>(provider, options)).AddJob<NodeDepartures>();
         services.AddSingleton<GrowthOutlook>();

@@ -1,7 +1,9 @@
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Hosting.Backups;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Parts;
 using Walrus.Hosting.Recovery.Copies;
@@ -30,6 +32,8 @@ internal sealed class NodeArrivals(
     // This pays for a node's transactions for good, even where the network charges fees.
     private const ulong NodeBalance = 1000 * StakingPool.MinStake;
 
+    private const string UnsavedKeys = "The new keys are neither on the disks nor in a backup. Take one with `walrus backup`.";
+
     private readonly string[] _added = [.. new NodeNotes(options.KeysFolder).ListAdded().Except(disks.Leaving)];
 
     public JobOptions Options { get; } = new("node_arrivals") { StartsAtOnce = true };
@@ -37,7 +41,8 @@ internal sealed class NodeArrivals(
     public TimeSpan Period => TimeSpan.FromSeconds(1);
 
     // The ledger must not depend on keys that the loss of the data folder would destroy.
-    private bool AreKeysSafe => shares.AreEnough || !options.KeepsKeysOnDisks || !recovery.AreEnough;
+    private bool AreKeysSafe =>
+        shares.AreEnough || options.Seed is not null || BackupRecord.Find(options.DataFolder!)?.HasKeysOf(options.KeysFolder) == true;
 
     // A committee may be selected between planning and sending, and the next step then plans again.
     public bool IsOutage(Exception failure) => failure is LedgerRefusedException or LedgerSilentException;
@@ -62,14 +67,19 @@ internal sealed class NodeArrivals(
 
         // The disks and the shares of the keys report their own failures.
         HostedNode[] ready = Array.FindAll(waiting, static hosted => hosted.Node is { DiskFailure: null, HasForeignSlivers: false });
-        if (ready is [] || !AreKeysSafe)
+        if (ready is [])
             return StepResult.Done;
+        if (!AreKeysSafe)
+            return options.KeepsKeysOnDisks && recovery.AreEnough ? StepResult.Done : Refuse(UnsavedKeys);
 
         StakeStep step = replica.Read(machine => FindNextStep(machine, ready));
         if (step.Obstacle is { } obstacle)
-            return StepResult.FailedIf($"{HumanText.Names([.. ready.Select(static hosted => hosted.Node.Name)])} cannot join. {obstacle}");
+            return Refuse(obstacle);
         await accounts.SubmitAsync(step.Sender, step.Commands, cancellationToken);
         return StepResult.More;
+
+        StepResult Refuse(string reason) =>
+            StepResult.FailedIf($"{HumanText.Names([.. ready.Select(static hosted => hosted.Node.Name)])} cannot join. {reason}");
     }
 
     private StakeStep FindNextStep(LedgerMachine machine, HostedNode[] newcomers)

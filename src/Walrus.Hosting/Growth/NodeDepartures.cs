@@ -1,6 +1,7 @@
 using Walrus.Client.Text;
 using Walrus.Core.Identifiers;
 using Walrus.Hosting.Disks;
+using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Ledger;
 using Walrus.Ledger.Commands;
@@ -106,9 +107,7 @@ internal sealed class NodeDepartures(
         string names = HumanText.Names([.. leaving.Select(static node => node.Name)]);
         if (Array.Find(leaving, static node => !node.IsRetired) is { } active)
         {
-            string? obstacle = FindCrowded(machine, leaving) is { } crowded
-                ? $"The shards of {names} cannot move, because {crowded.Name} has no room for them. Free some space, or list a disk again."
-                : null;
+            string? obstacle = FindObstacle(machine, leaving) is { } reason ? $"The shards of {names} cannot move, because {reason}" : null;
             return new StakeStep(active.Account, [new RetireNode(active.Id)]) { Obstacle = obstacle };
         }
 
@@ -120,10 +119,20 @@ internal sealed class NodeDepartures(
             : null;
     }
 
-    /// <summary>Returns a node that would get shards for which it has no room, or null.</summary>
-    private LocalNode? FindCrowded(LedgerMachine machine, StorageNode[] leaving)
+    /// <summary>The start has counted the added nodes too, but those may not have been able to join.</summary>
+    private string? FindObstacle(LedgerMachine machine, StorageNode[] leaving)
     {
-        StorageNode[] staying = [.. machine.Nodes().Where(node => StakePlan.HasStake(machine, node)).Except(leaving)];
+        StorageNode[] staked = [.. machine.Nodes().Where(node => StakePlan.HasStake(machine, node))], staying = [.. staked.Except(leaving)];
+        if (staying.Length < Math.Min(staked.Length, GrowthPlan.MinNodes))
+            return $"only {staying.Length} nodes would remain. Let the added nodes join, or list a disk again.";
+        return FindCrowded(machine, staying) is { } crowded
+            ? $"{crowded.Name} has no room for them. Free some space, or list a disk again."
+            : null;
+    }
+
+    /// <summary>Returns a node that would get shards for which it has no room, or null.</summary>
+    private LocalNode? FindCrowded(LedgerMachine machine, StorageNode[] staying)
+    {
         ulong[] stakes = Array.ConvertAll(staying, node => StakePlan.StakeOf(machine, node));
         int[] shares = Apportionment.ApportionWithoutCap(stakes, machine.Genesis.Shards);
         Dictionary<string, int> planned = staying.Zip(shares).ToDictionary(static pair => pair.First.Name, static pair => pair.Second);

@@ -96,7 +96,8 @@ internal static class DiskFolders
             Directory.Delete(store);
     }
 
-    private static string[] ListStoresOn(string disk)
+    /// <summary>Lists the store folders on a disk. The list is empty if the disk cannot be read.</summary>
+    public static string[] ListStoresOn(string disk)
     {
         try
         {

@@ -1,6 +1,7 @@
 using Walrus.Client.Committees;
 using Walrus.Gateway.Administration;
 using Walrus.Gateway.Development;
+using Walrus.Hosting.Files;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Nodes;
 using Walrus.Runtime.Placement;
@@ -11,9 +12,10 @@ namespace Walrus.Hosting.Nodes;
 
 /// <summary>
 /// Development and operator controls for the cluster's storage nodes. They cover the genesis nodes in any process, and the nodes of this
-/// process that joined later.
+/// process that joined later, unless they have left together with their disks.
 /// </summary>
-internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, CommitteeDirectory committees, IGrainFactory grains)
+internal sealed class NodeControls(
+    LedgerFounding founding, LocalNodes local, CommitteeDirectory committees, IGrainFactory grains, NodeNotes? notes = null)
     : INodeControls, INodeAdministration
 {
     // A node of this process may have moved since the genesis.
@@ -24,7 +26,8 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
         .ToDictionary(static node => node.Index, static node => (node.Name, node.Url)));
 
     public async Task<IReadOnlyList<ControlledNode>> ListAsync(CancellationToken cancellationToken) =>
-        await Task.WhenAll(_nodes.Select(node => DescribeAsync(node.Key, node.Value.Name, node.Value.Url)));
+        await Task.WhenAll(
+            from node in _nodes where !HasLeft(node.Value.Name) select DescribeAsync(node.Key, node.Value.Name, node.Value.Url));
 
     public Task<bool> StopAsync(int index, CancellationToken cancellationToken) =>
         ControlAsync(index, static node => node.StopAsync(), cancellationToken);
@@ -53,7 +56,7 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
 
     private async Task<bool> ControlAsync(int index, Func<INodeControlGrain, Task> control, CancellationToken cancellationToken)
     {
-        if (!_nodes.TryGetValue(index, out (string Name, Uri Url) node))
+        if (!_nodes.TryGetValue(index, out (string Name, Uri Url) node) || HasLeft(node.Name))
             return false;
         try
         {
@@ -93,6 +96,8 @@ internal sealed class NodeControls(LedgerFounding founding, LocalNodes local, Co
             return default;
         }
     }
+
+    private bool HasLeft(string node) => notes?.Left(node).IsSet == true;
 
     private static bool IsGone(Exception failure) => failure is NodeUnavailableException || LostActor.IsLost(failure);
 }

@@ -3,7 +3,8 @@ using Walrus.Core.Buffers;
 using Walrus.Core.Files;
 using Walrus.Core.Signatures;
 using Walrus.Hosting.Disks;
-using Walrus.Hosting.Growth;
+using Walrus.Hosting.Files;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
 using Walrus.Hosting.Transport;
@@ -24,7 +25,7 @@ namespace Walrus.Hosting.Parts;
 /// <param name="Url">The node's public URL.</param>
 internal sealed record PlannedNode(int Index, string Name, Uri Url)
 {
-    /// <summary>Whether this start adds the node for a new disk.</summary>
+    /// <summary>Whether this start adds the node, and may create its keys.</summary>
     public bool IsNew { get; init; }
 }
 
@@ -85,7 +86,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         if (options.HostsOneNode)
             return [PlanOne()];
         IEnumerable<PlannedNode> added = _notes.ListAdded().Select(node => PlanAdded(NodeNotes.FindIndex(node)!.Value));
-        return [.. genesis.Nodes.Select(PlanFounder).Concat(added).ExceptBy(_notes.ListLeft(), static node => node.Name)];
+        IEnumerable<PlannedNode> all = genesis.Nodes.Select(PlanFounder).Concat(added).Concat(PlanForgotten());
+        return [.. all.DistinctBy(static node => node.Name).ExceptBy(_notes.ListLeft(), static node => node.Name)];
 
         PlannedNode PlanFounder(GenesisNode node, int index) =>
             new(index, node.Name, IsLocalNetwork ? _listeners.NodeUrl(index) : new Uri(node.Url));
@@ -147,7 +149,8 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
         // No committee changes during a restore, so a disk that is added for it must join a node.
         bool nodesFollowDisks = options.Served is not null && !File.Exists(options.Data!.RefillSource);
         NodeChange change = nodesFollowDisks ? Disks.PlanChange() : NodeChange.None;
-        int[] added = [.. _notes.ListFreeIndexes().Where(IsAvailable).Take(change.Added)];
+        IEnumerable<int> free = _notes.ListFreeIndexes().Except(planned.Select(static node => node.Index));
+        int[] added = [.. free.Where(IsAvailable).Take(change.Added)];
         if (added is not [])
             _listeners.RequireFree(added);
         planned = [.. planned, .. added.Select(index => PlanAdded(index) with { IsNew = true })];
@@ -171,6 +174,22 @@ internal sealed class ProcessNodes(ServerOptions options, Genesis genesis, Membe
     }
 
     private PlannedNode PlanAdded(int index) => new(index, NetworkFounder.NodeName(index), _listeners.NodeUrl(index));
+
+    /// <summary>
+    /// Plans the nodes that were added after the backup from which the data folder was restored. Only their stores tell of them, and those
+    /// have shards that the restored ledger expects elsewhere.
+    /// </summary>
+    private IEnumerable<PlannedNode> PlanForgotten()
+    {
+        if (options.Served is null || !File.Exists(options.Data!.LastRestore))
+            return [];
+        return
+            from store in (options.Disks ?? []).SelectMany(DiskFolders.ListStoresOn)
+            let index = NodeNotes.FindIndex(Path.GetFileName(store))
+            where index >= genesis.Nodes.Length && !LedgerTraces.IsLocked(store)
+            orderby index
+            select PlanAdded(index!.Value) with { IsNew = true };
+    }
 
     private PlannedNode PlanOne()
     {

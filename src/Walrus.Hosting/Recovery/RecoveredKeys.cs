@@ -29,7 +29,7 @@ internal static class RecoveredKeys
             return keys;
 
         string cause = ExplainAbsence(holders: disks.Count(static shares => shares.Count > 0));
-        throw Restore.Refuse($"{cause} A backup of any age has the keys: walrus restore FILE --from-disks.");
+        throw Restore.Refuse($"{cause} The latest backup has the keys: walrus restore FILE --from-disks.");
     }
 
     /// <summary>

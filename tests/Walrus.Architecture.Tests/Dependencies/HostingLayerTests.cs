@@ -15,7 +15,7 @@ public sealed class HostingLayerTests
     [
         ["Files"], ["Options", "Tls", "Hardware", "Silos"], ["Transport"], ["Stores", "Cloud"], ["Disks"], ["Parts"], ["Clusters"],
         ["Nodes"], ["Outlook"], ["Health"], ["Gateway", "S3", "Dashboard"], ["Recovery/Copies"], ["Start"], ["Process"],
-        ["Backups", "Recovery", "Serving"], ["Documents"], [""],
+        ["Backups", "Recovery", "Serving", "Growth"], ["Documents"], [""],
     ];
 
     /// <summary>The command line runs the subcommands, and the options carry the state of <c>walrus serve</c>.</summary>

@@ -1,9 +1,13 @@
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
 using Walrus.Hosting.Hardware;
+using Walrus.Hosting.Nodes;
 using Walrus.Scenario.Tests.Server.Backups.Restoring;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Scenario.Tests.Server.Recovery;
 using Walrus.Scenario.Tests.Server.Serving;
+using Walrus.Support.Stores;
 
 namespace Walrus.Scenario.Tests.Server.Growth;
 
@@ -41,6 +45,7 @@ public sealed class GrowthTests : IAsyncDisposable
         await Site.RestartAsync();
         Assert.Equal(5, (await _server.WaitUntilHealthyAsync(nodes: 5)).ListDisks().Count());
         Assert.Equal([12, 12, 12, 12, 12], _server.Shards);
+        Assert.Equal(5, (await Site.Server.Services.GetRequiredService<NodeControls>().ListAsync(CancellationToken.None)).Count);
         await _server.AssertReadsAsync();
     }
 
@@ -155,6 +160,74 @@ public sealed class GrowthTests : IAsyncDisposable
 
         Assert.Equal(6, ListMembers(await _server.Gateway.WaitForAsync("all nodes have healed", DiskChecks.IsSettled)).Length);
         await _server.AssertReadsAsync();
+
+        // The earlier shares of the keys said that the node had left.
+        await RestoreFromDisksAsync();
+        Assert.Empty(Directory.GetFiles(Site.Folder.KeysFolder, "*.left"));
+    }
+
+    [Fact, Suite(Suite.Disks)]
+    public async Task A_restore_from_the_disks_has_the_added_nodes_and_not_the_one_that_left()
+    {
+        await GrowAsync();
+        SimulatedDisk leaving = await RemoveFirstDiskAsync();
+        await _server.WaitForDateAsync("shrinking");
+        string[] nodes = ListMembers(await _server.SettleAsync(nodes: 5));
+        leaving.Unplug();
+
+        await RestoreFromDisksAsync();
+        await Site.RestartAsync();
+
+        NetworkStatusBody status = await _server.Gateway.WaitForAsync("it is settled", DiskChecks.IsSettled);
+        Assert.Equal(nodes, status.ListDisks().Select(static entry => Assert.Single(entry.Disk.Nodes)).Order());
+        await _server.AssertReadsAsync();
+    }
+
+    [Theory, Suite(Suite.Disks)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_archive_from_before_the_growth_gets_its_shards_back_although_too_few_have_stayed(bool losesDataFolder)
+    {
+        await _server.FoundAsync();
+        byte[] content = Bytes.Random(seed: 0, 100_000);
+        string blob = await StoreCompactAsync(content), archive = Site.PathOf("backup.zip");
+        (await RecoveryChecks.RunAsync(["backup", archive, "--data", Site.Folder.Root])).Succeeded();
+        await AddDisksAsync(3);
+        await _server.WaitForDateAsync("growth");
+        await _server.SettleAsync(nodes: 7);
+        await Site.StopAsync();
+        if (losesDataFolder)
+            Directory.Delete(Site.Folder.Root, recursive: true);
+
+        string[] target = ["--data", Site.Folder.Root, .. SimulatedDisks.Option(_server.Listed)];
+        (await RecoveryChecks.RunAsync(["restore", archive, "--replace", "--discard-newer", "--take-over", .. target])).Succeeded();
+        await Site.RestartAsync();
+
+        await Until("the compact blob is back", async () =>
+        {
+            using HttpResponseMessage response = await _server.Gateway.GetAsync($"/v1/blobs/{blob}");
+            return (await response.Content.ReadAsByteArrayAsync()).SequenceEqual(content);
+        });
+        await _server.WaitForDateAsync("growth");
+        await _server.Gateway.WaitForAsync("all nodes have healed", DiskChecks.IsSettled);
+        await _server.AssertReadsAsync();
+    }
+
+    [Fact, Suite(Suite.Disks)]
+    public async Task Without_keys_on_the_disks_a_node_joins_only_after_a_backup_and_no_other_leaves_before()
+    {
+        Site.Options["keys-on-disks"] = "false";
+        await _server.FoundAsync();
+        await AddDisksAsync(1);
+        await WaitForTextAsync("neither on the disks nor in a backup");
+        await RemoveFirstDiskAsync();
+        await WaitForTextAsync("only 3 nodes would remain");
+
+        (await RecoveryChecks.RunAsync(["backup", Site.PathOf("backup.zip"), "--data", Site.Folder.Root])).Succeeded();
+
+        await _server.WaitForDateAsync("shrinking");
+        Assert.Contains("node-4", ListMembers(await _server.SettleAsync(nodes: 4)));
+        await _server.AssertReadsAsync();
     }
 
     /// <summary>Hides the target once the archive is restored, so that the restore is still waiting for it when it is stopped.</summary>
@@ -183,6 +256,23 @@ public sealed class GrowthTests : IAsyncDisposable
         await AddDisksAsync(2);
         await _server.WaitForDateAsync("growth");
         await _server.SettleAsync(nodes: 6);
+    }
+
+    private async Task RestoreFromDisksAsync()
+    {
+        await Site.Server.Services.Job("recovery_keys").SettleAsync(CancellationToken.None);
+        await Site.StopAsync();
+        Directory.Delete(Site.Folder.Root, recursive: true);
+        string[] disks = SimulatedDisks.Option(_server.Listed);
+        (await RecoveryChecks.RunAsync(["restore", "--from-disks", "--data", Site.Folder.Root, .. disks])).Succeeded();
+    }
+
+    private async Task<string> StoreCompactAsync(byte[] content)
+    {
+        using ByteArrayContent body = new(content);
+        using HttpResponseMessage response = await _server.Gateway.PutAsync("/v1/blobs?epochs=20&encoding_type=compact", body);
+        JsonNode stored = JsonNode.Parse(await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync())!;
+        return (string)stored["newlyCreated"]!["blobObject"]!["blobId"]!;
     }
 
     private Task WaitForTextAsync(string text) => Until($"a job says '{text}'", async () =>

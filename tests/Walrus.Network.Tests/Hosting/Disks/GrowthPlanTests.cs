@@ -1,8 +1,8 @@
 using System.Globalization;
-using Walrus.Hosting.Growth;
+using Walrus.Hosting.Disks;
 using Walrus.Hosting.Hardware;
 
-namespace Walrus.Network.Tests.Hosting.Growth;
+namespace Walrus.Network.Tests.Hosting.Disks;
 
 /// <summary>A layout has one word for each listed disk: a letter for each of its nodes, and its size. A new disk has no letter.</summary>
 public sealed class GrowthPlanTests

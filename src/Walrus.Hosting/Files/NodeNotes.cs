@@ -1,8 +1,7 @@
 using System.Globalization;
-using Walrus.Hosting.Files;
 using Walrus.Ledger.Founding;
 
-namespace Walrus.Hosting.Growth;
+namespace Walrus.Hosting.Files;
 
 /// <summary>
 /// Records which nodes a single server has added since its genesis, and which have left. A start needs that before it can read the ledger.
@@ -25,6 +24,8 @@ internal sealed class NodeNotes(string? keysFolder)
     /// <summary>Lists the indexes whose names have no key or note. A name may also belong to a node on another machine.</summary>
     public IEnumerable<int> ListFreeIndexes() => Enumerable.Range(0, ushort.MaxValue)
         .Where(index => !Directory.EnumerateFiles(keysFolder!, $"{NetworkFounder.NodeName(index)}.*").Any());
+
+    public static bool SaysLeft(string file) => Path.GetExtension(file) == LeftExtension;
 
     /// <summary>Returns the number in a name such as <c>node-4</c>, or null for another name.</summary>
     public static int? FindIndex(string node) =>

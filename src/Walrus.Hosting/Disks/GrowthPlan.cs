@@ -1,8 +1,7 @@
-using Walrus.Hosting.Disks;
 using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 
-namespace Walrus.Hosting.Growth;
+namespace Walrus.Hosting.Disks;
 
 /// <summary>A listed disk, with the nodes that it had at the previous start.</summary>
 /// <param name="Usable">The bytes that slivers use or could use.</param>
