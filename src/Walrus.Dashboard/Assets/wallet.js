@@ -14,8 +14,8 @@ n))-tr.indexOf(t.charAt(n))}var Ti,Bi,er,tr,ht=H(()=>{"use strict";Ti=/^[\w-]{42
 er="A".repeat(43);tr="ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"});function Bt(e,t){let n;try{n=JSON.parse(e)}catch(o){throw new mt("it is not JSON",{cause:o})}return t(n,"it")}function pe(e,t){
 return(n,o)=>(P(typeof n=="string"&&e(n),`${o} is not ${t}`),n)}function M(e){return(t,n)=>t==null?void 0:e(t,n)}function nt(e){
 return(t,n)=>(P(Array.isArray(t),`${n} is not a list`),t.map(o=>e(o,`an item of ${n}`)))}function I(e){return(t,n)=>{let o=ve(
-t,n);return Object.fromEntries(Object.entries(e).map(([r,s])=>[r,s(o.get(r),r)]))}}var z,me,ut,Oi,Ri,et,Fn,V,it,ve,Ot=H(
-()=>{"use strict";Z();ht();z=pe(()=>!0,"a string"),me=pe(Ht,"a blob id"),ut=pe(nr,"an object id"),Oi=pe(e=>/^\d{1,20}$/.
+t,n);return Object.fromEntries(Object.entries(e).map(([r,s])=>[r,s(o.get(r),r)]))}}var z,me,lt,Oi,Ri,et,Fn,V,it,ve,Ot=H(
+()=>{"use strict";Z();ht();z=pe(()=>!0,"a string"),me=pe(Ht,"a blob id"),lt=pe(nr,"an object id"),Oi=pe(e=>/^\d{1,20}$/.
 test(e),"a decimal string"),Ri=pe(e=>!Number.isNaN(Date.parse(e)),"a time"),et=(e,t)=>BigInt(Oi(e,t)),Fn=(e,t)=>Date.parse(
 Ri(e,t)),V=(e,t)=>(P(typeof e=="number"&&Number.isSafeInteger(e)&&e>=0,`${t} is not a whole number`),e),it=(e,t)=>(P(typeof e==
 "boolean",`${t} is neither true nor false`),e);ve=(e,t)=>(P(typeof e=="object"&&e!==null&&!Array.isArray(e),`${t} is not\
@@ -33,7 +33,7 @@ this.#s||(this.#s=t,this.#o=0,this.#r=void 0)}async pauseAfter(t){if(t instanceo
 this.#n,Ci);return Ce(Math.min(o,dr),this.#e)}if(!(t instanceof E&&t.isTransient)||++this.#o>=this.#t)throw t;let n=Math.
 max(this.#n*2**(this.#o-1),t.retryAfter??0);await Ce(Math.min(n,dr),this.#e)}#a(t){return t.reason!=="READS_PAUSED"||this.#t===
 1?!1:(this.#r??=Date.now(),Date.now()-this.#r<Li)}async run(t){for(;;)try{return await t()}catch(n){await this.pauseAfter(
-n)}}}});function ur(e){let[,t,n="",o]=Di.exec(e.trim())??[];if(t===void 0)return;let r=BigInt(t.replaceAll(",","")+(o?"":n.padEnd(
+n)}}}});function lr(e){let[,t,n="",o]=Di.exec(e.trim())??[];if(t===void 0)return;let r=BigInt(t.replaceAll(",","")+(o?"":n.padEnd(
 9,"0")));return r<2n**64n?r:void 0}function at(e){if(e>0n&&e<Fi)return`${e.toLocaleString("en-US")} FROST`;let t=(e%Zt).
 toString().padStart(9,"0").replace(/0+$/,"");return`${(e/Zt).toLocaleString("en-US")}${t&&`.${t}`} WAL`}function fr(e){return at(
 e).replace(/,| WAL| /g,"")}var Zt,Fi,Di,Xt=H(()=>{"use strict";Zt=1000000000n,Fi=10000000n,Di=/^(\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:(?:\.(\d{1,9}))? *(?:WAL)?| *(FROST))$/i});async function Me(e,t,n,o){let r=[],s;do{let i=await e.get(`v1/ledger/accounts/${t}/stakes`,{limit:1e3,after:s,minHeight:n},
@@ -43,10 +43,10 @@ push(...i.stakes),s=i.after}while(s!==void 0);return r}async function hr(e,t,n){
 return(await e.get("v1/ledger/yields",{},Vi,n)).nodes.find(({id:r})=>r===t)?.warnings.map(({message:r})=>r)??[]}function Ue(e,t,n){
 let o=Zt/1000n+3n*(n?.storeFee??0n);if(t===0n||t+o<=e)return;let r=at(e>o?e-o:0n),s=`The account must keep ${at(o)} to b\
 e able to withdraw its stakes. You can stake at most ${r}.`;throw new E("Refused",s,{reason:"EInsufficientBalance"})}var Hi,
-qi,Wi,Gi,Vi,Qt=H(()=>{"use strict";Ot();Z();Xt();Hi=I({id:ut,node:ut,nodeName:z,principal:et,worth:et,earnings:nt(I({epoch:V,
-earned:et})),canWithdraw:it,withdrawEpoch:M(V),withdrawableEpoch:V,canVote:it,votes:nt(I({proposal:ut})),warnings:nt(I({
-message:z}))}),qi=I({stakes:nt(Hi),after:M(ut)});Wi=I({proposals:nt(I({id:ut,title:z,details:z,isPassing:it}))});Gi=I({nodes:nt(
-I({id:ut,name:z,account:ut}))});Vi=I({nodes:nt(I({id:ut,warnings:nt(I({message:z}))}))})});var Jt,mr=H(()=>{"use strict";It();ht();Jt=class{#t=new Uint8Array(256);#n=0;fixed(t){if(this.#n+t.length>this.#t.length){
+qi,Wi,Gi,Vi,Qt=H(()=>{"use strict";Ot();Z();Xt();Hi=I({id:lt,node:lt,nodeName:z,principal:et,worth:et,earnings:nt(I({epoch:V,
+earned:et})),canWithdraw:it,withdrawEpoch:M(V),withdrawableEpoch:V,canVote:it,votes:nt(I({proposal:lt})),warnings:nt(I({
+message:z}))}),qi=I({stakes:nt(Hi),after:M(lt)});Wi=I({proposals:nt(I({id:lt,title:z,details:z,isPassing:it}))});Gi=I({nodes:nt(
+I({id:lt,name:z,account:lt}))});Vi=I({nodes:nt(I({id:lt,warnings:nt(I({message:z}))}))})});var Jt,mr=H(()=>{"use strict";It();ht();Jt=class{#t=new Uint8Array(256);#n=0;fixed(t){if(this.#n+t.length>this.#t.length){
 let n=new Uint8Array(2*(this.#n+t.length));n.set(this.#t),this.#t=n}return this.#t.set(t,this.#n),this.#n+=t.length,this}u8(t){
 return this.#e(t,1)}u16(t){return this.#e(t,2)}u32(t){return this.#e(t,4)}u64(t){return this.#e(t,8)}uleb(t){return t<128?
 this.u8(t):this.u8(t&127|128).uleb(t>>>7)}bool(t){return this.u8(t?1:0)}bytes(t){return this.uleb(t.length).fixed(t)}string(t){
@@ -79,8 +79,8 @@ for(let i of o.concat(Object.keys(e)))if(Hn(t,i))Object.prototype.propertyIsEnum
 t){for(let a=s;a!==null;a=Object.getPrototypeOf(a))if(Hn(a,i)){if(a===Object.prototype)break;throw new TypeError(`"${i}"\
  option must be an own property`)}}return r}function Ye(e,t,n,o=!1){let r=Uint8Array.prototype,s=Object.getPrototypeOf,i=ArrayBuffer.
 isView,a=Object.prototype.hasOwnProperty,c=Object.getOwnPropertyDescriptor(s(r),Symbol.toStringTag).get;return Object.freeze(
-Object.assign((u,h)=>o&&h!==void 0||!i(u)||s(u)!==r||c.call(u)!=="Uint8Array"||a.call(u,"length")||a.call(u,"buffer")||a.
-call(u,"byteOffset")||a.call(u,"byteLength")||u.length>t?e(u,h):n(u,u.length),e))}function Xi(e,t,n){let o=t(void 0);return e.
+Object.assign((l,h)=>o&&h!==void 0||!i(l)||s(l)!==r||c.call(l)!=="Uint8Array"||a.call(l,"length")||a.call(l,"buffer")||a.
+call(l,"byteOffset")||a.call(l,"byteLength")||l.length>t?e(l,h):n(l,l.length),e))}function Xi(e,t,n){let o=t(void 0);return e.
 outputLen=o.outputLen,e.blockLen=o.blockLen,e.canXOF=o.canXOF,e.create=r=>t(r),n&&Object.assign(e,n),Object.freeze(e)}function be(e,t){
 return Xi((o,r)=>{let s=e(r);try{return s.update(o).digest()}catch(i){throw s.destroy(),i}},e,t)}function Ar(e=32){pt(e,
 "bytesLength");let t=typeof globalThis=="object"?globalThis.crypto:null;if(typeof t?.getRandomValues!="function")throw new Error(
@@ -104,7 +104,7 @@ o.set(a===0&&c===s?t:t.subarray(a,a+c),this.pos),this.pos+=c,a+=c,this.pos===r&&
 length+=t.length,i&&this.roundClean(),this}digestInto(t){te(this),De(t,this),this.finished=!0;let{buffer:n,view:o,blockLen:r,
 isLE:s}=this,{pos:i}=this;n[i++]=128,n.fill(0,i),this.padOffset>r-i&&(this.process(o,0),n.fill(0)),Or(o,r-8,this.length*
 8,s),this.process(o,0),this.roundClean();let a=this.outputLen,c=a/4,d=this.get();if(a%4||c>d.length)throw new Error("inv\
-alid outputLen");for(let u=0,h=0;u<c;u++,h+=4){let p=d[u];s?(t[h]=p,t[h+1]=p>>>8,t[h+2]=p>>>16,t[h+3]=p>>>24):(t[h]=p>>>
+alid outputLen");for(let l=0,h=0;l<c;l++,h+=4){let p=d[l];s?(t[h]=p,t[h+1]=p>>>8,t[h+2]=p>>>16,t[h+3]=p>>>24):(t[h]=p>>>
 24,t[h+1]=p>>>16,t[h+2]=p>>>8,t[h+3]=p)}}digest(){let{buffer:t,outputLen:n}=this;this.digestInto(t);let o=t.slice(0,n);return this.
 destroy(),o}_cloneIntoMeta(t){let{buffer:n,length:o,finished:r,destroyed:s,pos:i}=this;return t.destroyed=s,t.finished=r,
 t.length=o,t.pos=i,i&&t.buffer.set(n),t}clone(){return this._cloneInto()}};zn=Yn(new Uint32Array(8),Math.sqrt,-1516613119),
@@ -118,12 +118,12 @@ if(s!==void 0&&(ct(s,void 0,"key"),s.length<1||s.length>n))throw new Error('"key
 pt(t),pt(n),this.blockLen=t,this.outputLen=n,this.buffer=new Uint8Array(t),this.words=o||Uint32Array,this.buffer32=new this.
 words(this.buffer.buffer,0,t>>>2)}update(t){te(this),ct(t);let{blockLen:n,buffer:o,buffer32:r}=this,s=t.length,i=t.byteOffset,
 a=t.buffer;for(let c=0;c<s;){this.pos===n&&(ze(r),this.compress(r,0,!1),ze(r),this.pos=0);let d=Math.min(n-this.pos,s-c),
-u=i+c;if(qe&&d===n&&!(u%4)&&c+d<s){let h=new this.words(a,u,Math.floor((s-c)/4));for(let p=0;c+n<s;p+=r.length,c+=n)this.
+l=i+c;if(qe&&d===n&&!(l%4)&&c+d<s){let h=new this.words(a,l,Math.floor((s-c)/4));for(let p=0;c+n<s;p+=r.length,c+=n)this.
 length+=n,this.compress(h,p,!1);continue}o.set(c===0&&d===s?t:t.subarray(c,c+d),this.pos),this.pos+=d,this.length+=d,c+=
 d}return this}digestInto(t){if(te(this),De(t,this),t.byteOffset&3)throw new RangeError('"output" expected 4-byte aligned\
  byteOffset, got '+t.byteOffset);let{pos:n,buffer32:o}=this;this.finished=!0,this.buffer.fill(0,n),ze(o),this.compress(o,
-0,!0),ze(o);let r=this.get(),s=t===this.buffer?o:He(t),i=Math.floor(this.outputLen/4);for(let u=0;u<i;u++)s[u]=We(r[u]);
-let a=this.outputLen%4;if(!a)return;let c=i*4,d=r[i];for(let u=0;u<a;u++)t[c+u]=d>>>8*u}digest(){let{buffer:t,outputLen:n}=this;
+0,!0),ze(o);let r=this.get(),s=t===this.buffer?o:He(t),i=Math.floor(this.outputLen/4);for(let l=0;l<i;l++)s[l]=We(r[l]);
+let a=this.outputLen%4;if(!a)return;let c=i*4,d=r[i];for(let l=0;l<a;l++)t[c+l]=d>>>8*l}digest(){let{buffer:t,outputLen:n}=this;
 this.digestInto(t);let o=t.slice(0,n);return this.destroy(),o}_cloneInto(t){let{buffer:n,length:o,finished:r,destroyed:s,
 outputLen:i,pos:a}=this;return t||=new this.constructor({dkLen:i}),this.S&&t.S.set(this.S),t.buffer.set(n),t.destroyed=s,
 t.finished=r,t.length=o,t.pos=a,t.outputLen=i,t}clone(){return this._cloneInto()}},Kn=class extends Xn{S=rt.slice();constructor(t={}){
@@ -131,65 +131,65 @@ t=Sr({},t,"opts",Ji);let n=t.dkLen===void 0?64:t.dkLen;super(128,n,Int32Array),e
 salt:s}=t,i=0;o!==void 0&&(ct(o,void 0,"key"),i=o.length);let a=this.S;if(a[0]^=this.outputLen|i<<8|65536|1<<24,s!==void 0){
 let c=He(qn(s));for(let d=0;d<4;d++)a[8+d]^=We(c[d])}if(r!==void 0){let c=He(qn(r));for(let d=0;d<4;d++)a[12+d]^=We(c[d])}
 if(o!==void 0){let c=new Uint8Array(this.blockLen);c.set(o),this.update(c),Lt(c)}}get(){return this.S}compress(t,n,o){let r=this.
-length,s=this.S,i=s[0],a=s[1],c=s[2],d=s[3],u=s[4],h=s[5],p=s[6],m=s[7],w=s[8],S=s[9],g=s[10],j=s[11],k=s[12],O=s[13],y=s[14],
+length,s=this.S,i=s[0],a=s[1],c=s[2],d=s[3],l=s[4],h=s[5],p=s[6],m=s[7],w=s[8],S=s[9],g=s[10],j=s[11],k=s[12],O=s[13],y=s[14],
 x=s[15],A=rt[0],U=rt[1],C=rt[2],F=rt[3],N=rt[4],_=rt[5],L=rt[6],D=rt[7],q=rt[8]^(r|0),W=rt[9]^(r/4294967296|0),b=rt[10],
-B=rt[11],R=o?~rt[12]:rt[12],v=o?~rt[13]:rt[13],G=rt[14],Y=rt[15],f=0,l=0,T=0,Q=ta;for(let J=0;J<192;J+=16)T=Q[J],l=i+w|0,
-f=+(l>>>0<i>>>0),i=l+t[n+T]|0,f=f+ +(i>>>0<l>>>0)|0,a=((a+S|0)+t[n+T+1]|0)+f|0,f=W^a,l=q^i,W=l,q=f,l=A+q|0,U=(U+W|0)+ +(l>>>
-0<A>>>0)|0,A=l,f=S^U,l=w^A,S=f>>>24|l<<8,w=f<<8|l>>>24,T=Q[J+1],l=i+w|0,f=+(l>>>0<i>>>0),i=l+t[n+T]|0,f=f+ +(i>>>0<l>>>0)|
-0,a=((a+S|0)+t[n+T+1]|0)+f|0,f=W^a,l=q^i,W=f>>>16|l<<16,q=f<<16|l>>>16,l=A+q|0,U=(U+W|0)+ +(l>>>0<A>>>0)|0,A=l,f=S^U,l=w^
-A,S=f<<1|l>>>31,w=f>>>31|l<<1,T=Q[J+2],l=c+g|0,f=+(l>>>0<c>>>0),c=l+t[n+T]|0,f=f+ +(c>>>0<l>>>0)|0,d=((d+j|0)+t[n+T+1]|0)+
-f|0,f=B^d,l=b^c,B=l,b=f,l=C+b|0,F=(F+B|0)+ +(l>>>0<C>>>0)|0,C=l,f=j^F,l=g^C,j=f>>>24|l<<8,g=f<<8|l>>>24,T=Q[J+3],l=c+g|0,
-f=+(l>>>0<c>>>0),c=l+t[n+T]|0,f=f+ +(c>>>0<l>>>0)|0,d=((d+j|0)+t[n+T+1]|0)+f|0,f=B^d,l=b^c,B=f>>>16|l<<16,b=f<<16|l>>>16,
-l=C+b|0,F=(F+B|0)+ +(l>>>0<C>>>0)|0,C=l,f=j^F,l=g^C,j=f<<1|l>>>31,g=f>>>31|l<<1,T=Q[J+4],l=u+k|0,f=+(l>>>0<u>>>0),u=l+t[n+
-T]|0,f=f+ +(u>>>0<l>>>0)|0,h=((h+O|0)+t[n+T+1]|0)+f|0,f=v^h,l=R^u,v=l,R=f,l=N+R|0,_=(_+v|0)+ +(l>>>0<N>>>0)|0,N=l,f=O^_,
-l=k^N,O=f>>>24|l<<8,k=f<<8|l>>>24,T=Q[J+5],l=u+k|0,f=+(l>>>0<u>>>0),u=l+t[n+T]|0,f=f+ +(u>>>0<l>>>0)|0,h=((h+O|0)+t[n+T+
-1]|0)+f|0,f=v^h,l=R^u,v=f>>>16|l<<16,R=f<<16|l>>>16,l=N+R|0,_=(_+v|0)+ +(l>>>0<N>>>0)|0,N=l,f=O^_,l=k^N,O=f<<1|l>>>31,k=
-f>>>31|l<<1,T=Q[J+6],l=p+y|0,f=+(l>>>0<p>>>0),p=l+t[n+T]|0,f=f+ +(p>>>0<l>>>0)|0,m=((m+x|0)+t[n+T+1]|0)+f|0,f=Y^m,l=G^p,
-Y=l,G=f,l=L+G|0,D=(D+Y|0)+ +(l>>>0<L>>>0)|0,L=l,f=x^D,l=y^L,x=f>>>24|l<<8,y=f<<8|l>>>24,T=Q[J+7],l=p+y|0,f=+(l>>>0<p>>>0),
-p=l+t[n+T]|0,f=f+ +(p>>>0<l>>>0)|0,m=((m+x|0)+t[n+T+1]|0)+f|0,f=Y^m,l=G^p,Y=f>>>16|l<<16,G=f<<16|l>>>16,l=L+G|0,D=(D+Y|0)+
-+(l>>>0<L>>>0)|0,L=l,f=x^D,l=y^L,x=f<<1|l>>>31,y=f>>>31|l<<1,T=Q[J+8],l=i+g|0,f=+(l>>>0<i>>>0),i=l+t[n+T]|0,f=f+ +(i>>>0<
-l>>>0)|0,a=((a+j|0)+t[n+T+1]|0)+f|0,f=Y^a,l=G^i,Y=l,G=f,l=N+G|0,_=(_+Y|0)+ +(l>>>0<N>>>0)|0,N=l,f=j^_,l=g^N,j=f>>>24|l<<
-8,g=f<<8|l>>>24,T=Q[J+9],l=i+g|0,f=+(l>>>0<i>>>0),i=l+t[n+T]|0,f=f+ +(i>>>0<l>>>0)|0,a=((a+j|0)+t[n+T+1]|0)+f|0,f=Y^a,l=
-G^i,Y=f>>>16|l<<16,G=f<<16|l>>>16,l=N+G|0,_=(_+Y|0)+ +(l>>>0<N>>>0)|0,N=l,f=j^_,l=g^N,j=f<<1|l>>>31,g=f>>>31|l<<1,T=Q[J+
-10],l=c+k|0,f=+(l>>>0<c>>>0),c=l+t[n+T]|0,f=f+ +(c>>>0<l>>>0)|0,d=((d+O|0)+t[n+T+1]|0)+f|0,f=W^d,l=q^c,W=l,q=f,l=L+q|0,D=
-(D+W|0)+ +(l>>>0<L>>>0)|0,L=l,f=O^D,l=k^L,O=f>>>24|l<<8,k=f<<8|l>>>24,T=Q[J+11],l=c+k|0,f=+(l>>>0<c>>>0),c=l+t[n+T]|0,f=
-f+ +(c>>>0<l>>>0)|0,d=((d+O|0)+t[n+T+1]|0)+f|0,f=W^d,l=q^c,W=f>>>16|l<<16,q=f<<16|l>>>16,l=L+q|0,D=(D+W|0)+ +(l>>>0<L>>>
-0)|0,L=l,f=O^D,l=k^L,O=f<<1|l>>>31,k=f>>>31|l<<1,T=Q[J+12],l=u+y|0,f=+(l>>>0<u>>>0),u=l+t[n+T]|0,f=f+ +(u>>>0<l>>>0)|0,h=
-((h+x|0)+t[n+T+1]|0)+f|0,f=B^h,l=b^u,B=l,b=f,l=A+b|0,U=(U+B|0)+ +(l>>>0<A>>>0)|0,A=l,f=x^U,l=y^A,x=f>>>24|l<<8,y=f<<8|l>>>
-24,T=Q[J+13],l=u+y|0,f=+(l>>>0<u>>>0),u=l+t[n+T]|0,f=f+ +(u>>>0<l>>>0)|0,h=((h+x|0)+t[n+T+1]|0)+f|0,f=B^h,l=b^u,B=f>>>16|
-l<<16,b=f<<16|l>>>16,l=A+b|0,U=(U+B|0)+ +(l>>>0<A>>>0)|0,A=l,f=x^U,l=y^A,x=f<<1|l>>>31,y=f>>>31|l<<1,T=Q[J+14],l=p+w|0,f=
-+(l>>>0<p>>>0),p=l+t[n+T]|0,f=f+ +(p>>>0<l>>>0)|0,m=((m+S|0)+t[n+T+1]|0)+f|0,f=v^m,l=R^p,v=l,R=f,l=C+R|0,F=(F+v|0)+ +(l>>>
-0<C>>>0)|0,C=l,f=S^F,l=w^C,S=f>>>24|l<<8,w=f<<8|l>>>24,T=Q[J+15],l=p+w|0,f=+(l>>>0<p>>>0),p=l+t[n+T]|0,f=f+ +(p>>>0<l>>>
-0)|0,m=((m+S|0)+t[n+T+1]|0)+f|0,f=v^m,l=R^p,v=f>>>16|l<<16,R=f<<16|l>>>16,l=C+R|0,F=(F+v|0)+ +(l>>>0<C>>>0)|0,C=l,f=S^F,
-l=w^C,S=f<<1|l>>>31,w=f>>>31|l<<1;s[0]^=i^A,s[1]^=a^U,s[2]^=c^C,s[3]^=d^F,s[4]^=u^N,s[5]^=h^_,s[6]^=p^L,s[7]^=m^D,s[8]^=
+B=rt[11],R=o?~rt[12]:rt[12],v=o?~rt[13]:rt[13],G=rt[14],Y=rt[15],f=0,u=0,T=0,Q=ta;for(let J=0;J<192;J+=16)T=Q[J],u=i+w|0,
+f=+(u>>>0<i>>>0),i=u+t[n+T]|0,f=f+ +(i>>>0<u>>>0)|0,a=((a+S|0)+t[n+T+1]|0)+f|0,f=W^a,u=q^i,W=u,q=f,u=A+q|0,U=(U+W|0)+ +(u>>>
+0<A>>>0)|0,A=u,f=S^U,u=w^A,S=f>>>24|u<<8,w=f<<8|u>>>24,T=Q[J+1],u=i+w|0,f=+(u>>>0<i>>>0),i=u+t[n+T]|0,f=f+ +(i>>>0<u>>>0)|
+0,a=((a+S|0)+t[n+T+1]|0)+f|0,f=W^a,u=q^i,W=f>>>16|u<<16,q=f<<16|u>>>16,u=A+q|0,U=(U+W|0)+ +(u>>>0<A>>>0)|0,A=u,f=S^U,u=w^
+A,S=f<<1|u>>>31,w=f>>>31|u<<1,T=Q[J+2],u=c+g|0,f=+(u>>>0<c>>>0),c=u+t[n+T]|0,f=f+ +(c>>>0<u>>>0)|0,d=((d+j|0)+t[n+T+1]|0)+
+f|0,f=B^d,u=b^c,B=u,b=f,u=C+b|0,F=(F+B|0)+ +(u>>>0<C>>>0)|0,C=u,f=j^F,u=g^C,j=f>>>24|u<<8,g=f<<8|u>>>24,T=Q[J+3],u=c+g|0,
+f=+(u>>>0<c>>>0),c=u+t[n+T]|0,f=f+ +(c>>>0<u>>>0)|0,d=((d+j|0)+t[n+T+1]|0)+f|0,f=B^d,u=b^c,B=f>>>16|u<<16,b=f<<16|u>>>16,
+u=C+b|0,F=(F+B|0)+ +(u>>>0<C>>>0)|0,C=u,f=j^F,u=g^C,j=f<<1|u>>>31,g=f>>>31|u<<1,T=Q[J+4],u=l+k|0,f=+(u>>>0<l>>>0),l=u+t[n+
+T]|0,f=f+ +(l>>>0<u>>>0)|0,h=((h+O|0)+t[n+T+1]|0)+f|0,f=v^h,u=R^l,v=u,R=f,u=N+R|0,_=(_+v|0)+ +(u>>>0<N>>>0)|0,N=u,f=O^_,
+u=k^N,O=f>>>24|u<<8,k=f<<8|u>>>24,T=Q[J+5],u=l+k|0,f=+(u>>>0<l>>>0),l=u+t[n+T]|0,f=f+ +(l>>>0<u>>>0)|0,h=((h+O|0)+t[n+T+
+1]|0)+f|0,f=v^h,u=R^l,v=f>>>16|u<<16,R=f<<16|u>>>16,u=N+R|0,_=(_+v|0)+ +(u>>>0<N>>>0)|0,N=u,f=O^_,u=k^N,O=f<<1|u>>>31,k=
+f>>>31|u<<1,T=Q[J+6],u=p+y|0,f=+(u>>>0<p>>>0),p=u+t[n+T]|0,f=f+ +(p>>>0<u>>>0)|0,m=((m+x|0)+t[n+T+1]|0)+f|0,f=Y^m,u=G^p,
+Y=u,G=f,u=L+G|0,D=(D+Y|0)+ +(u>>>0<L>>>0)|0,L=u,f=x^D,u=y^L,x=f>>>24|u<<8,y=f<<8|u>>>24,T=Q[J+7],u=p+y|0,f=+(u>>>0<p>>>0),
+p=u+t[n+T]|0,f=f+ +(p>>>0<u>>>0)|0,m=((m+x|0)+t[n+T+1]|0)+f|0,f=Y^m,u=G^p,Y=f>>>16|u<<16,G=f<<16|u>>>16,u=L+G|0,D=(D+Y|0)+
++(u>>>0<L>>>0)|0,L=u,f=x^D,u=y^L,x=f<<1|u>>>31,y=f>>>31|u<<1,T=Q[J+8],u=i+g|0,f=+(u>>>0<i>>>0),i=u+t[n+T]|0,f=f+ +(i>>>0<
+u>>>0)|0,a=((a+j|0)+t[n+T+1]|0)+f|0,f=Y^a,u=G^i,Y=u,G=f,u=N+G|0,_=(_+Y|0)+ +(u>>>0<N>>>0)|0,N=u,f=j^_,u=g^N,j=f>>>24|u<<
+8,g=f<<8|u>>>24,T=Q[J+9],u=i+g|0,f=+(u>>>0<i>>>0),i=u+t[n+T]|0,f=f+ +(i>>>0<u>>>0)|0,a=((a+j|0)+t[n+T+1]|0)+f|0,f=Y^a,u=
+G^i,Y=f>>>16|u<<16,G=f<<16|u>>>16,u=N+G|0,_=(_+Y|0)+ +(u>>>0<N>>>0)|0,N=u,f=j^_,u=g^N,j=f<<1|u>>>31,g=f>>>31|u<<1,T=Q[J+
+10],u=c+k|0,f=+(u>>>0<c>>>0),c=u+t[n+T]|0,f=f+ +(c>>>0<u>>>0)|0,d=((d+O|0)+t[n+T+1]|0)+f|0,f=W^d,u=q^c,W=u,q=f,u=L+q|0,D=
+(D+W|0)+ +(u>>>0<L>>>0)|0,L=u,f=O^D,u=k^L,O=f>>>24|u<<8,k=f<<8|u>>>24,T=Q[J+11],u=c+k|0,f=+(u>>>0<c>>>0),c=u+t[n+T]|0,f=
+f+ +(c>>>0<u>>>0)|0,d=((d+O|0)+t[n+T+1]|0)+f|0,f=W^d,u=q^c,W=f>>>16|u<<16,q=f<<16|u>>>16,u=L+q|0,D=(D+W|0)+ +(u>>>0<L>>>
+0)|0,L=u,f=O^D,u=k^L,O=f<<1|u>>>31,k=f>>>31|u<<1,T=Q[J+12],u=l+y|0,f=+(u>>>0<l>>>0),l=u+t[n+T]|0,f=f+ +(l>>>0<u>>>0)|0,h=
+((h+x|0)+t[n+T+1]|0)+f|0,f=B^h,u=b^l,B=u,b=f,u=A+b|0,U=(U+B|0)+ +(u>>>0<A>>>0)|0,A=u,f=x^U,u=y^A,x=f>>>24|u<<8,y=f<<8|u>>>
+24,T=Q[J+13],u=l+y|0,f=+(u>>>0<l>>>0),l=u+t[n+T]|0,f=f+ +(l>>>0<u>>>0)|0,h=((h+x|0)+t[n+T+1]|0)+f|0,f=B^h,u=b^l,B=f>>>16|
+u<<16,b=f<<16|u>>>16,u=A+b|0,U=(U+B|0)+ +(u>>>0<A>>>0)|0,A=u,f=x^U,u=y^A,x=f<<1|u>>>31,y=f>>>31|u<<1,T=Q[J+14],u=p+w|0,f=
++(u>>>0<p>>>0),p=u+t[n+T]|0,f=f+ +(p>>>0<u>>>0)|0,m=((m+S|0)+t[n+T+1]|0)+f|0,f=v^m,u=R^p,v=u,R=f,u=C+R|0,F=(F+v|0)+ +(u>>>
+0<C>>>0)|0,C=u,f=S^F,u=w^C,S=f>>>24|u<<8,w=f<<8|u>>>24,T=Q[J+15],u=p+w|0,f=+(u>>>0<p>>>0),p=u+t[n+T]|0,f=f+ +(p>>>0<u>>>
+0)|0,m=((m+S|0)+t[n+T+1]|0)+f|0,f=v^m,u=R^p,v=f>>>16|u<<16,R=f<<16|u>>>16,u=C+R|0,F=(F+v|0)+ +(u>>>0<C>>>0)|0,C=u,f=S^F,
+u=w^C,S=f<<1|u>>>31,w=f>>>31|u<<1;s[0]^=i^A,s[1]^=a^U,s[2]^=c^C,s[3]^=d^F,s[4]^=l^N,s[5]^=h^_,s[6]^=p^L,s[7]^=m^D,s[8]^=
 w^q,s[9]^=S^W,s[10]^=g^b,s[11]^=j^B,s[12]^=k^R,s[13]^=O^v,s[14]^=y^G,s[15]^=x^Y}destroy(){this.destroyed=!0,Lt(this.buffer32,
 this.S)}},jr=be(e=>new Kn(e))});function Nr(e,t,n){e[t]=n>>>24,e[t+1]=n>>>16,e[t+2]=n>>>8,e[t+3]=n}function $r(e,t){let n=e[0],o=e[1],r=e[2],s=e[3],i=e[4],
-a=e[5],c=e[6],d=e[7],u=0,h=0;for(let p=0;p<64;p+=2){let m=p&15,w=t[m];if(p>=16){let j=t[m+1&15],k=t[m+14&15];w=(w+((j>>>
-7|j<<25)^(j>>>18|j<<14)^j>>>3)|0)+(t[m+9&15]+((k>>>17|k<<15)^(k>>>19|k<<13)^k>>>10)|0)|0,t[m]=w}u=((d+Pr[p]|0)+w|0)+(c^i&
-(a^c))|0,u=u+((i>>>6|i<<26)^(i>>>11|i<<21)^(i>>>25|i<<7))|0,h=((n>>>2|n<<30)^(n>>>13|n<<19)^(n>>>22|n<<10))+(n&o^r&(n^o))|
-0,d=c,c=a,a=i,i=s+u|0,s=r,r=o,o=n,n=u+h|0;let S=p+1&15,g=t[S];if(p>=16){let j=t[S+1&15],k=t[S+14&15];g=(g+((j>>>7|j<<25)^
-(j>>>18|j<<14)^j>>>3)|0)+(t[S+9&15]+((k>>>17|k<<15)^(k>>>19|k<<13)^k>>>10)|0)|0,t[S]=g}u=((d+Pr[p+1]|0)+g|0)+(c^i&(a^c))|
-0,u=u+((i>>>6|i<<26)^(i>>>11|i<<21)^(i>>>25|i<<7))|0,h=((n>>>2|n<<30)^(n>>>13|n<<19)^(n>>>22|n<<10))+(n&o^r&(n^o))|0,d=c,
-c=a,a=i,i=s+u|0,s=r,r=o,o=n,n=u+h|0}e[0]=n+e[0]|0,e[1]=o+e[1]|0,e[2]=r+e[2]|0,e[3]=s+e[3]|0,e[4]=i+e[4]|0,e[5]=a+e[5]|0,
+a=e[5],c=e[6],d=e[7],l=0,h=0;for(let p=0;p<64;p+=2){let m=p&15,w=t[m];if(p>=16){let j=t[m+1&15],k=t[m+14&15];w=(w+((j>>>
+7|j<<25)^(j>>>18|j<<14)^j>>>3)|0)+(t[m+9&15]+((k>>>17|k<<15)^(k>>>19|k<<13)^k>>>10)|0)|0,t[m]=w}l=((d+Pr[p]|0)+w|0)+(c^i&
+(a^c))|0,l=l+((i>>>6|i<<26)^(i>>>11|i<<21)^(i>>>25|i<<7))|0,h=((n>>>2|n<<30)^(n>>>13|n<<19)^(n>>>22|n<<10))+(n&o^r&(n^o))|
+0,d=c,c=a,a=i,i=s+l|0,s=r,r=o,o=n,n=l+h|0;let S=p+1&15,g=t[S];if(p>=16){let j=t[S+1&15],k=t[S+14&15];g=(g+((j>>>7|j<<25)^
+(j>>>18|j<<14)^j>>>3)|0)+(t[S+9&15]+((k>>>17|k<<15)^(k>>>19|k<<13)^k>>>10)|0)|0,t[S]=g}l=((d+Pr[p+1]|0)+g|0)+(c^i&(a^c))|
+0,l=l+((i>>>6|i<<26)^(i>>>11|i<<21)^(i>>>25|i<<7))|0,h=((n>>>2|n<<30)^(n>>>13|n<<19)^(n>>>22|n<<10))+(n&o^r&(n^o))|0,d=c,
+c=a,a=i,i=s+l|0,s=r,r=o,o=n,n=l+h|0}e[0]=n+e[0]|0,e[1]=o+e[1]|0,e[2]=r+e[2]|0,e[3]=s+e[3]|0,e[4]=i+e[4]|0,e[5]=a+e[5]|0,
 e[6]=c+e[6]|0,e[7]=d+e[7]|0}function oa(e,t,n,o,r,s){s.set(n);for(let a=0;;a+=64){let c=Math.min(64,Math.max(0,t-a)),d=0;
-for(;d+4<=c;d+=4){let m=a+d;r[d>>>2]=e[m]<<24|e[m+1]<<16|e[m+2]<<8|e[m+3]}for(let m=d>>>2;m<16;m++)r[m]=0;let u=0,h=24;for(;d<
-c;d++,h-=8)u|=e[a+d]<<h;t>=a&&c<64&&(r[d>>>2]=u|128<<h);let p=t-a<56;if(p&&(r[15]=t*8),$r(s,r),p)break}let i=new Uint8Array(
+for(;d+4<=c;d+=4){let m=a+d;r[d>>>2]=e[m]<<24|e[m+1]<<16|e[m+2]<<8|e[m+3]}for(let m=d>>>2;m<16;m++)r[m]=0;let l=0,h=24;for(;d<
+c;d++,h-=8)l|=e[a+d]<<h;t>=a&&c<64&&(r[d>>>2]=l|128<<h);let p=t-a<56;if(p&&(r[15]=t*8),$r(s,r),p)break}let i=new Uint8Array(
 o);for(let a=0;a<o;a+=4)Nr(i,a,s[a>>>2]);return i}function ra(e,t,n,o){let r=!Qn,s=r?Ze:new Int32Array(16),i=r?na:new Int32Array(
 8);r&&(Qn=!0);try{return oa(e,t,n,o,s,i)}finally{for(let a=0;a<16;a++)s[a]=0;for(let a=0;a<8;a++)i[a]=0;r&&(Qn=!1)}}function sa(e,t){
 let n=e.outputLen;return Ye(e,119,(o,r)=>ra(o,r,t,n))}function Cr(e,t,n){let o=e[0]|0,r=e[1]|0,s=e[2]|0,i=e[3]|0,a=e[4]|
-0,c=e[5]|0,d=e[6]|0,u=e[7]|0,h=e[8]|0,p=e[9]|0,m=e[10]|0,w=e[11]|0,S=e[12]|0,g=e[13]|0,j=e[14]|0,k=e[15]|0;for(let y=0;y<
+0,c=e[5]|0,d=e[6]|0,l=e[7]|0,h=e[8]|0,p=e[9]|0,m=e[10]|0,w=e[11]|0,S=e[12]|0,g=e[13]|0,j=e[14]|0,k=e[15]|0;for(let y=0;y<
 80;y++){let x=y&15;if(y>=16){let b=t[x+1&15],B=n[x+1&15],R=t[x+14&15],v=n[x+14&15],G=b>>>1^B<<31^b>>>8^B<<24^b>>>7,Y=b<<
-31^B>>>1^b<<24^B>>>8^b<<25^B>>>7,f=R>>>19^v<<13^R<<3^v>>>29^R>>>6,l=R<<13^v>>>19^R>>>29^v<<3^R<<26^v>>>6,T=n[x+9&15]+n[x]+
-(Y>>>0)+(l>>>0);t[x]=t[x+9&15]+t[x]+G+f+(T/2**32|0),n[x]=T}let A=h>>>14^p<<18^h>>>18^p<<14^h<<23^p>>>9,U=h<<18^p>>>14^h<<
+31^B>>>1^b<<24^B>>>8^b<<25^B>>>7,f=R>>>19^v<<13^R<<3^v>>>29^R>>>6,u=R<<13^v>>>19^R>>>29^v<<3^R<<26^v>>>6,T=n[x+9&15]+n[x]+
+(Y>>>0)+(u>>>0);t[x]=t[x+9&15]+t[x]+G+f+(T/2**32|0),n[x]=T}let A=h>>>14^p<<18^h>>>18^p<<14^h<<23^p>>>9,U=h<<18^p>>>14^h<<
 14^p>>>18^h>>>9^p<<23,C=(k>>>0)+_r[2*y+1]+n[x]+((g^p&(w^g))>>>0)+(U>>>0),F=j+_r[2*y]+t[x]+(S^h&(m^S))+A,N=o>>>28^r<<4^o<<
-30^r>>>2^o<<25^r>>>7,_=o<<4^r>>>28^o>>>2^r<<30^o>>>7^r<<25,L=o&s^a&(o^s),D=r&i^c&(r^i);j=S,k=g,S=m,g=w,m=h,w=p;let q=(u>>>
-0)+C;h=d+F+(q/2**32|0)|0,p=q|0,d=a,u=c,a=s,c=i,s=o,i=r;let W=C+(_>>>0)+(D>>>0);o=F+N+L+(W/2**32|0)|0,r=W|0}let O=(e[1]>>>
+30^r>>>2^o<<25^r>>>7,_=o<<4^r>>>28^o>>>2^r<<30^o>>>7^r<<25,L=o&s^a&(o^s),D=r&i^c&(r^i);j=S,k=g,S=m,g=w,m=h,w=p;let q=(l>>>
+0)+C;h=d+F+(q/2**32|0)|0,p=q|0,d=a,l=c,a=s,c=i,s=o,i=r;let W=C+(_>>>0)+(D>>>0);o=F+N+L+(W/2**32|0)|0,r=W|0}let O=(e[1]>>>
 0)+(r>>>0);e[0]+=o+(O/2**32|0),e[1]=O,O=(e[3]>>>0)+(i>>>0),e[2]+=s+(O/2**32|0),e[3]=O,O=(e[5]>>>0)+(c>>>0),e[4]+=a+(O/2**
-32|0),e[5]=O,O=(e[7]>>>0)+(u>>>0),e[6]+=d+(O/2**32|0),e[7]=O,O=(e[9]>>>0)+(p>>>0),e[8]+=h+(O/2**32|0),e[9]=O,O=(e[11]>>>
+32|0),e[5]=O,O=(e[7]>>>0)+(l>>>0),e[6]+=d+(O/2**32|0),e[7]=O,O=(e[9]>>>0)+(p>>>0),e[8]+=h+(O/2**32|0),e[9]=O,O=(e[11]>>>
 0)+(w>>>0),e[10]+=m+(O/2**32|0),e[11]=O,O=(e[13]>>>0)+(g>>>0),e[12]+=S+(O/2**32|0),e[13]=O,O=(e[15]>>>0)+(k>>>0),e[14]+=
 j+(O/2**32|0),e[15]=O}function kr(e,t,n){if(n+4<=t)return e[n]<<24|e[n+1]<<16|e[n+2]<<8|e[n+3];let o=0;for(let r=0;r<4&&
 n+r<=t;r++)o|=(n+r<t?e[n+r]:128)<<24-8*r;return o}function aa(e,t,n,o,r,s,i){r.set(n);let a=t<112?128:256;for(let d=0;d<
-a;d+=128){for(let u=0;u<16;u++)s[u]=kr(e,t,d+u*8),i[u]=kr(e,t,d+u*8+4);d+128===a&&(i[15]=t*8),Cr(r,s,i)}let c=new Uint8Array(
+a;d+=128){for(let l=0;l<16;l++)s[l]=kr(e,t,d+l*8),i[l]=kr(e,t,d+l*8+4);d+128===a&&(i[15]=t*8),Cr(r,s,i)}let c=new Uint8Array(
 o);for(let d=0;d<o;d+=4)Nr(c,d,r[d>>>2]);return c}function ca(e,t,n,o){let r=!Jn,s=r?ia:new Int32Array(16),i=r?Xe:new Uint32Array(
 16),a=r?Ke:new Uint32Array(16);r&&(Jn=!0);try{return aa(e,t,n,o,s,i,a)}finally{Lt(s,i,a),r&&(Jn=!1)}}function da(e,t){let n=e.
 outputLen;return Ye(e,239,(o,r)=>ca(o,r,t,n))}var Pr,Ze,Qn,na,to,eo,_r,Xe,Ke,ia,Jn,no,oo,Lr,ro,so=H(()=>{Ir();ee();Pr=Yn(
@@ -198,13 +198,13 @@ super(64,t,8,!1);let o=new Int32Array(8);o.set(n),this.S=o}get(){return this.S}_
 S.set(this.S),this._cloneIntoMeta(t)}process(t,n){for(let o=0;o<16;o++,n+=4)Ze[o]=t.getInt32(n,!1);$r(this.S,Ze)}roundClean(){
 for(let t=0;t<16;t++)Ze[t]=0}destroy(){this.destroyed=!0,this.buffer.fill(0);for(let t=0;t<8;t++)this.S[t]=0}},eo=class extends to{constructor(){
 super(32,zn)}},_r=(()=>{let e=new Uint32Array(160),t=BigInt,n=t(2),o=t(3),r=t(2**32);for(let s=2,i=0;i<160;s++){let a=2;
-for(;s%a;)a++;if(a<s)continue;let c=t(s)<<t(192),d=t(Math.ceil(Math.cbrt(s)*2**40))<<t(24),u;do u=d,d=(n*u+c/(u*u))/o;while(d<
-u);e[i++]=Number(u/r),e[i++]=Number(u%r)}return e})(),Xe=new Uint32Array(16),Ke=new Uint32Array(16),ia=new Int32Array(16),
+for(;s%a;)a++;if(a<s)continue;let c=t(s)<<t(192),d=t(Math.ceil(Math.cbrt(s)*2**40))<<t(24),l;do l=d,d=(n*l+c/(l*l))/o;while(d<
+l);e[i++]=Number(l/r),e[i++]=Number(l%r)}return e})(),Xe=new Uint32Array(16),Ke=new Uint32Array(16),ia=new Int32Array(16),
 Jn=!1;no=class extends we{S;constructor(t,n){super(128,t,16,!1),this.S=new Int32Array(n)}get(){return this.S}_cloneInto(t){
 return(t||=new this.constructor).S.set(this.S),this._cloneIntoMeta(t)}process(t,n){for(let o=0;o<16;o++,n+=8)Xe[o]=t.getUint32(
 n),Ke[o]=t.getUint32(n+4);Cr(this.S,Xe,Ke)}roundClean(){Lt(Xe,Ke)}destroy(){this.destroyed=!0,Lt(this.buffer,this.S)}},oo=
-class extends no{constructor(){super(64,Zn)}},Lr=sa(be(()=>new eo,Vn(1)),zn),ro=da(be(()=>new oo,Vn(3)),Zn)});async function Mr(e){return(e.length>=la&&"subtle"in crypto?new Uint8Array(await crypto.subtle.digest("SHA-256",e)):Lr(e)).
-toHex()}function Qe(...e){return jr(Rt(e),{dkLen:32})}var la,ll,Je=H(()=>{"use strict";vr();so();It();la=4096,ll=8<<20});function ne(e){let t=e.getKeyScheme();if(t!=="ED25519")throw new TypeError(`The ledger accepts only Ed25519 keys, not ${t}\
+class extends no{constructor(){super(64,Zn)}},Lr=sa(be(()=>new eo,Vn(1)),zn),ro=da(be(()=>new oo,Vn(3)),Zn)});async function Mr(e){return(e.length>=ua&&"subtle"in crypto?new Uint8Array(await crypto.subtle.digest("SHA-256",e)):Lr(e)).
+toHex()}function Qe(...e){return jr(Rt(e),{dkLen:32})}var ua,uu,Je=H(()=>{"use strict";vr();so();It();ua=4096,uu=8<<20});function ne(e){let t=e.getKeyScheme();if(t!=="ED25519")throw new TypeError(`The ledger accepts only Ed25519 keys, not ${t}\
 .`);return je(Qe(Uint8Array.of(Mt),e.getPublicKey().toRawBytes()))}var Mt,Ur,oe=H(()=>{"use strict";Je();ht();Mt=0,Ur=1});function fa(e){let t=Math.floor((e-1)/3);return[e-2*t,e-t]}function Hr(e){let[t,n]=fa(e);return t*n*65534}var qr=H(()=>{
 "use strict"});function re(e,t){let n=(o,r)=>{let s=pa(o,r);return P(s.nShards>=4&&s.nShards<=1e3,`no network has ${s.nShards} shards`),
 P(s.epochDurationMs>0&&s.maxEpochsAhead>0,"the network has no epochs"),s};return e.get("v1/ledger/info",{},n,t)}async function se(e,t,n,o){
@@ -214,19 +214,19 @@ i.get("blob"),"blob");if(i.get("type")==="blob")return io(r,s);throw new E("NotF
 get(`v1/ledger/objects/${t}`,{},o,n)}async function*co(e,t,n,o){let r;do{let s=await e.get(`v1/${t}`,{owner:n,after:r},ba,
 o);if(s.after!==void 0&&s.after===r)throw new E("VerificationFailed","The gateway's list does not end.");yield*s.objects,
 r=s.after}while(r!==void 0)}async function ie(e,t,n,o,{probe:r,required:s}={}){let i=[];for(let a of Pe(t,ha)){let c={blobs:[
-...new Set(a)].join(","),owner:n,probe:r},{blobs:d,renewalFee:u}=await(s?ga(e,c,o):e.get("v1/holdings",c,wa,o));for(let h of a){
+...new Set(a)].join(","),owner:n,probe:r},{blobs:d,renewalFee:l}=await(s?ga(e,c,o):e.get("v1/holdings",c,wa,o));for(let h of a){
 let p=d.find(m=>m.blobId===h);if(!p)throw new E("VerificationFailed",`The gateway was asked who holds blob ${h}, but lef\
-t it out.`);i.push({...p,renewalFee:u})}}return i}function ga(e,t,n){let o=I({renewalFee:et,blobs:nt(Wr),probed:M(it)});
+t it out.`);i.push({...p,renewalFee:l})}}return i}function ga(e,t,n){let o=I({renewalFee:et,blobs:nt(Wr),probed:M(it)});
 return e.retries(n).run(async()=>{let s=await(await e.send("v1/holdings",{query:t,headers:{Accept:"application/json"},signal:n})).
 json(o);if(s.probed!==!1)return s;throw new E("Unavailable","The gateway is busy, and could not check that the nodes hav\
-e the blobs.")})}var ha,pa,ma,ya,io,ba,Wr,wa,_l,kl,Nl,At=H(()=>{"use strict";St();Ot();Z();ha=100,pa=I({networkId:ut,epoch:V,
+e the blobs.")})}var ha,pa,ma,ya,io,ba,Wr,wa,_u,ku,Nu,At=H(()=>{"use strict";St();Ot();Z();ha=100,pa=I({networkId:lt,epoch:V,
 epochStart:M(Fn),epochDurationMs:V,maxEpochsAhead:V,nShards:V,prices:I({storagePricePerUnit:et,readPricePerMib:M(et)}),head:I(
 {time:Fn,height:M(V)}),fees:M(I({storeFee:et,defaultMaxFee:et}))});ma=I({balance:et,nonce:V});ya=(e,t)=>new Map([...ve(e??
-{},t)].map(([n,o])=>[n,z(o,"an attribute")])),io=I({id:ut,blobId:me,certifiedEpoch:M(V),deletable:it,storage:I({endEpoch:V,
-storageSize:et}),attributes:ya});ba=I({objects:nt(io),after:M(ut)});Wr=I({blobId:me,endEpoch:M(V),encodingType:M(z),unreadable:M(
-it),permanentEndEpoch:M(V),owned:M(nt(I({objectId:ut,endEpoch:V,deletable:it,contentType:M(z)}))),kept:M(I({objectId:ut,
-endEpoch:V,funds:et,fundedUntilEpoch:V}))}),wa=I({renewalFee:et,blobs:nt(Wr)});_l=I({maxBodySize:M(et),maxBlobSize:M(et)}),
-kl=I({compactPacks:M(it),balancedPacks:M(it)}),Nl=I({url:z})});async function*an(e,t,n,o){let r=e.retries(o),s=n.start;for(;s<n.end;)try{for await(let i of Ia(e,t,{start:s,end:n.end},
+{},t)].map(([n,o])=>[n,z(o,"an attribute")])),io=I({id:lt,blobId:me,certifiedEpoch:M(V),deletable:it,storage:I({endEpoch:V,
+storageSize:et}),attributes:ya});ba=I({objects:nt(io),after:M(lt)});Wr=I({blobId:me,endEpoch:M(V),encodingType:M(z),unreadable:M(
+it),permanentEndEpoch:M(V),owned:M(nt(I({objectId:lt,endEpoch:V,deletable:it,contentType:M(z)}))),kept:M(I({objectId:lt,
+endEpoch:V,funds:et,fundedUntilEpoch:V}))}),wa=I({renewalFee:et,blobs:nt(Wr)});_u=I({maxBodySize:M(et),maxBlobSize:M(et)}),
+ku=I({compactPacks:M(it),balancedPacks:M(it)}),Nu=I({url:z})});async function*an(e,t,n,o){let r=e.retries(o),s=n.start;for(;s<n.end;)try{for await(let i of Ia(e,t,{start:s,end:n.end},
 o))s+=i.length,r.reached(s),yield i;return}catch(i){if(i instanceof E&&i.status===416)return;await r.pauseAfter(i)}}async function*Ia(e,t,n,o){
 let r=Number.isFinite(n.end)?n.end-1:"",s=n.start===0&&r===""?{}:{Range:`bytes=${n.start}-${r}`},i=await e.send(`v1/blob\
 s/${t}`,{headers:s,signal:o}),a=ja(i,n);for await(let c of i.parts()){let d=c.subarray(Math.max(n.start-a,0),n.end-a);if(a+=
@@ -244,11 +244,11 @@ more than 32 bits")}bool(){let t=this.u8();return P(t<=1,"a flag is neither 0 no
 uleb())}string(){let t=this.bytes();try{return va.decode(t)}catch(n){throw new mt("a string is not UTF-8",{cause:n})}}hash(){
 return this.fixed(32).toHex()}blobId(){return fe(this.fixed(32))}objectId(){return je(this.fixed(32))}option(t){return this.
 bool()?t():void 0}vector(t){let n=[];for(let o=this.uleb();o>0;o--)n.push(t());return n}#o(t){return P(t<=this.#t.length-
-this.#e,"it ends too early"),this.#e+=t,this.#e-t}}});var Pa,mo,eu,Kr=H(()=>{"use strict";Pa=65536,mo=16,eu=Pa+mo});function Qr(e){if(!e.isWellFormed())return"it is not well-formed Unicode";if(/[^ -~\u0080-\uffff]/.test(e))return"it has\
+this.#e,"it ends too early"),this.#e+=t,this.#e-t}}});var Pa,mo,el,Kr=H(()=>{"use strict";Pa=65536,mo=16,el=Pa+mo});function Qr(e){if(!e.isWellFormed())return"it is not well-formed Unicode";if(/[^ -~\u0080-\uffff]/.test(e))return"it has\
  a control character";if(e.length>yo/3&&Gt(e).length>yo)return`it has more than ${yo} bytes`;if(/(^|\/)\.{0,2}(\/|$)/.test(
 e))return"a name in it is empty, '.' or '..'"}function jt(e,t){let n=0;for(;n<e.length&&e[n]===t[n];)n++;return(e.codePointAt(
 n)??-1)-(t.codePointAt(n)??-1)}function Jr(e){return/^(?! )[ -~]{0,254}[!-~]$/.test(e)}var yo,ge=H(()=>{"use strict";It();
-yo=1024});function ln({isPrivate:e}){return e?mo:0}function un(e){let t=e.string(),n=Qr(t);return P(n===void 0,`a path is not allo\
+yo=1024});function un({isPrivate:e}){return e?mo:0}function ln(e){let t=e.string(),n=Qr(t);return P(n===void 0,`a path is not allo\
 wed, because ${n}`),t}function fn(e,t,n){let o=t[e.uleb()],r=e.u32(),s=e.u32();return P(o!==void 0,"a place names a blob\
  that is not listed"),P(s>n&&s<=bo,"a place is empty or longer than 4 MiB"),P(r+s<=o.size,"a place ends outside its blob"),
 {blobId:o.blobId,offset:r,length:s}}var bo,dn,wo=H(()=>{"use strict";Kr();Z();ge();bo=4<<20,dn=4096});function es(e){return P(String.fromCharCode(...e.subarray(0,hn.length))===hn,"the blob is not the root of a collection"),
@@ -260,21 +260,21 @@ function Eo({pages:e},t){let[n,o]=[0,e.length];for(;n<o;){let r=n+o>>>1;jt(e[r]?
 fixed(Math.max(s.length,xo+_a)),{blobs:n,head:r,salt:s.subarray(0,xo),sealed:s.subarray(xo)}}function os(e){return{fileCount:e.
 u53(),size:e.u53()}}function rs(e){let t=e.vector(()=>Na(e));return P(Wt(t,(n,o)=>he(n.blobId,o.blobId)),"the blobs of i\
 ts root are out of order"),new Map(t.map(n=>[n.blobId,n]))}function ss(e,t){let{fileCount:n}=t,o=[...t.blobs.values()],r=e.
-vector(()=>$a(e,o,ln(t)));return P(Wt(r,(s,i)=>jt(s.firstPath,i.firstPath)),"its pages are out of order"),P(n>=r.length&&
+vector(()=>$a(e,o,un(t)));return P(Wt(r,(s,i)=>jt(s.firstPath,i.firstPath)),"its pages are out of order"),P(n>=r.length&&
 n<=r.length*dn,"its pages cannot hold its number of files"),{...t,pages:r}}function Na(e){let t={blobId:e.blobId(),size:e.
-u32()};return P(t.size>0,"it lists an empty blob"),t}function $a(e,t,n){let o=un(e);if(e.bool())return{firstPath:o,content:{
+u32()};return P(t.size>0,"it lists an empty blob"),t}function $a(e,t,n){let o=ln(e);if(e.bool())return{firstPath:o,content:{
 ...fn(e,t,n),sha256:e.hash()}};let s=e.bytes();return P(s.length>0&&s.length<=bo,"a page is empty or larger than 4 MiB"),
 {firstPath:o,content:s}}var pn,hn,ts,go,xo,_a,So=H(()=>{"use strict";St();cn();ht();Z();wo();ge();pn=16<<20,hn="WCOL",ts=
 1,go=2,xo=32,_a=33});async function mn(e,t,n,o){let r=await Vt(an(e.gateway,or(t),{start:0,end:pn+1},o));if(!n&&r.length<=pn&&!await zr(e,t,r,
 o))throw await e.findCompactBlob(t,o)?new E("InvalidCollection",`Blob ${t} is compact or balanced, so it is not the root\
  of a collection.`):Zr(t);return Et("InvalidCollection",`Collection ${t}`,()=>es(r))}var Ao,To=H(()=>{"use strict";po();
 Xr();ht();Z();_e();So();Ao=451});function is(e,t,n){let{blobs:o,files:r}=Tt.whole(e,i=>{let a=i.vector(()=>Ma(t,i.blobId())),c=i.uleb();return P(c>0&&c<=
-dn,`a page has ${c} files`),{blobs:a,files:Array.from({length:c},()=>Ua(i,a,ln(t)))}});P(Wt(o,(i,a)=>he(i.blobId,a.blobId)),
+dn,`a page has ${c} files`),{blobs:a,files:Array.from({length:c},()=>Ua(i,a,un(t)))}});P(Wt(o,(i,a)=>he(i.blobId,a.blobId)),
 "the blobs of a page are out of order"),P(La(r).length===o.length,"a page lists a blob that it does not use"),P(Wt(r,(i,a)=>jt(
 i.path,a.path)),"the files of a page are out of order"),P(ft(r,0).path===ft(t.pages,n).firstPath,"a page does not start \
 with its first path");let s=t.pages[n+1];return P(!s||jt(ft(r,r.length-1).path,s.firstPath)<0,"a page reaches into the n\
 ext"),r}function La(e){return[...new Set(e.flatMap(t=>t.chunks.map(n=>n.blobId)))].sort(he)}function Ma(e,t){let n=e.blobs.
-get(t);return P(n!==void 0,"a page uses a blob that the root does not list"),n}function Ua(e,t,n){let o=un(e),r=e.string(),
+get(t);return P(n!==void 0,"a page uses a blob that the root does not list"),n}function Ua(e,t,n){let o=ln(e),r=e.string(),
 s=e.u53(),i=e.hash(),a=e.vector(()=>fn(e,t,n)),c=a.map(d=>({...d,sha256:a.length>1?e.hash():i}));return P(Jr(r),"a conte\
 nt type is not 1 to 255 printable ASCII characters without a space at either end"),P(s===Ct(c,d=>d.length-n),"the size o\
 f a file is not that of its chunks"),P(s>0||i===Ca,"an empty file has the hash of other bytes"),{path:o,contentType:r,size:s,
@@ -285,8 +285,8 @@ n,o);let{encryption:r}=t.options,s=r&&new(await import("./cipher.ts")).Collectio
 o);if(!i)return;let a=Et("InvalidCollection",`Collection ${n}`,()=>ns(i,o));return new e(t.gateway,n,a,s)}async findFile(t,n){
 let o=Eo(this.root,t);return o<0?void 0:(await this.#o(o,n)).find(r=>r.path===t)}async*listFiles(t,n){let{pages:o,fileCount:r,
 size:s}=this.root,i={files:r,bytes:s};for(let a=Math.max(Eo(this.root,t),0);a<o.length;a++){let{firstPath:c}=ft(o,a);if(jt(
-c,t)>0&&!c.startsWith(t))return;let d=await this.#o(a,n);i.files-=d.length,i.bytes-=Ct(d,u=>u.size),this.check(()=>P(i.files>=
-0&&i.bytes>=0,"its pages have more files or bytes than its root says")),yield*d.filter(u=>u.path.startsWith(t))}this.check(
+c,t)>0&&!c.startsWith(t))return;let d=await this.#o(a,n);i.files-=d.length,i.bytes-=Ct(d,l=>l.size),this.check(()=>P(i.files>=
+0&&i.bytes>=0,"its pages have more files or bytes than its root says")),yield*d.filter(l=>l.path.startsWith(t))}this.check(
 ()=>P(t!==""||i.files+i.bytes===0,"its pages have fewer files or bytes than its root says"))}async readChunks(t,n){let{blobId:o,
 offset:r}=ft(t,0),s=await Vt(an(this.#t,o,{start:r,end:r+Ct(t,a=>a.length)},n)),i=await Promise.all(t.map(a=>this.openChunk(
 a,s.subarray(a.offset-r))));return this.#n?Rt(i):s}async openChunk({blobId:t,offset:n,length:o,sha256:r},s){let i=s.subarray(
@@ -306,33 +306,33 @@ this.#t.gateway,t,void 0,this.#e).catch(c=>{if(!(c instanceof E))throw c;return 
 0?"Other copies of the blobs exist.":`Packs are shared with ${bn(s)}.`;this.#t.warn(`Still readable, in whole or in part\
 : ${i}. ${a}`)}#a(t){return this.#s.filter(n=>n.chunks.some(o=>t.has(o.blobId)))}async#c(t){try{let n=await mn(this.#t,t,
 this.#t.trusts({}),this.#e);return{id:t,packs:[...n.blobs.keys()],manifest:await this.#d(t,n)}}catch(n){if(n instanceof E&&
-n.status===Ao)return{id:t,packs:await this.#u(t)};throw n}}async#d(t,n){try{return await yn.unlock(this.#t,t,n)}catch(o){
+n.status===Ao)return{id:t,packs:await this.#l(t)};throw n}}async#d(t,n){try{return await yn.unlock(this.#t,t,n)}catch(o){
 if(!Nt(o,"InvalidCollection"))throw o;this.#t.warn(`The report of files that stay readable may be incomplete. ${o.message}`);
-return}}async#u(t){try{let{blobs:n}=await this.#t.gateway.get(`v1/blocked-collections/${t}`,{},Da,this.#e);return n.filter(
+return}}async#l(t){try{let{blobs:n}=await this.#t.gateway.get(`v1/blocked-collections/${t}`,{},Da,this.#e);return n.filter(
 o=>o!==t)}catch(n){if(!Nt(n,"Refused")&&!Nt(n,"NotFound"))throw n;if(t!==this.#n&&n.status!==Ao){let r=`Nothing was dele\
 ted: collection ${t} may share blobs with it. It is blocked, and its packs are unknown.`;throw new E("Refused",`${r} Del\
 ete it first, or use another gateway.`)}let o=t===this.#n?"They stay until they expire.":`It loses any that it shares wi\
 th ${this.#n}.`;return this.#t.warn(`Collection ${t} is blocked, and its packs are unknown. ${o}`),[]}}async#f(t){try{return await this.#c(
 t)}catch(n){if(Nt(n,"InvalidCollection")&&!(n.cause instanceof Dt))return;if(!Nt(n,"NotFound"))throw n;await this.#t.confirm(
 t,"missing",this.#e,o=>o.status!=="certified");return}}async#h(t,n){try{for await(let r of t.listFiles("",this.#e))this.#s.
-push(r);let o=[];for(let r of this.#a(n))await this.#l(r)||o.push(r.path);if(o.length===0)return;this.#t.warn(`Shared pa\
+push(r);let o=[];for(let r of this.#a(n))await this.#u(r)||o.push(r.path);if(o.length===0)return;this.#t.warn(`Shared pa\
 cks still hold bytes of removed, renamed or changed files: ${bn(o)}.`)}catch(o){if(!(o instanceof E))throw o;this.#t.warn(
-`The report of files that stay readable may be incomplete. ${o.message}`)}}async#l(t){for(let{manifest:n}of this.#o)if(!n||
+`The report of files that stay readable may be incomplete. ${o.message}`)}}async#u(t){for(let{manifest:n}of this.#o)if(!n||
 (await n.findFile(t.path,this.#e))?.sha256===t.sha256)return!0;return!1}}});function xn(e,t){let n=new Uint8Array(32);crypto.getRandomValues(n.subarray(0,16));let o=e.maxFee??t??0n;return t===void 0||
 o<gn?{...e,salt:n}:{...e,maxFee:o-new DataView(n.buffer).getBigUint64(0)%(o/100n)}}var gn,Ro=H(()=>{"use strict";gn=1000000n});var fs={};Ai(fs,{formatDigest:()=>Ee,signAndSend:()=>Xa});async function Xa(e,t,n,o,r){let{gateway:s,options:i}=e,a=ne(t);
-for(let c=1;;c++){let[{networkId:d,calendar:u},{fees:h}]=await Promise.all([e.getState(r),re(s,r)]),p=await se(s,a,o,r);
+for(let c=1;;c++){let[{networkId:d,calendar:l},{fees:h}]=await Promise.all([e.getState(r),re(s,r)]),p=await se(s,a,o,r);
 if(!p?.balance){let S="On a development network, `walrus get-wal` supplies some.";throw new E("Refused",`Account ${a} ha\
-s no WAL. ${S}`,{reason:"EInsufficientBalance"})}Ue(p.balance,n.staked,h);let m={networkId:d,sender:a,nonce:p.nonce,expiryEpoch:u.
+s no WAL. ${S}`,{reason:"EInsufficientBalance"})}Ue(p.balance,n.staked,h);let m={networkId:d,sender:a,nonce:p.nonce,expiryEpoch:l.
 epoch+1,maxFee:i.maxFee},w=await n.sign(xn(m,h?.defaultMaxFee),t);try{return{digest:w.digest,...await Ka(e,w,m,r)}}catch(S){
 if(!(S instanceof E&&S.reason==="EWrongNonce"&&!S.mayHavePaid)||c>=Va)throw S}await Ce(Math.random()*Math.min(20<<c,500),
 r)}}async function Ka({gateway:e,options:t},{bytes:n,digest:o},r,s){let i=!1;try{return await e.retries(s).run(async()=>{
 s?.throwIfAborted();try{let c=await(await e.send("v1/ledger/transactions",{method:"POST",headers:za,body:n,signal:s})).bytes(
-Ya);return Et("VerificationFailed","The gateway's response",()=>Ja(c,o))}catch(a){throw i||=!us(a),a}})}catch(a){throw i?
+Ya);return Et("VerificationFailed","The gateway's response",()=>Ja(c,o))}catch(a){throw i||=!ls(a),a}})}catch(a){throw i?
 Qa(Ee(o),r,a):(a instanceof E&&(a.mayHavePaid=a.reason==="EWrongNonce"?!t.trustGateway:t.trustedGenesis!==void 0),a)}}function Ee(e){
 let t="";for(let n=BigInt(`0x${e.toHex()}`);n>0n;n/=58n)t=Za.charAt(Number(n%58n))+t;return"1".repeat([...e,1].findIndex(
-n=>n!==0))+t}function us(e){if(!(e instanceof E)||!e.reason||e.reason==="EExpiredTransaction")return!1;let t=e.status??0;
+n=>n!==0))+t}function ls(e){if(!(e instanceof E)||!e.reason||e.reason==="EExpiredTransaction")return!1;let t=e.status??0;
 return e.reason==="LEDGER_JOURNAL_FULL"||t>=400&&t<500&&t!==408}function Qa(e,{nonce:t,expiryEpoch:n},o){let r=o instanceof
-E?o:void 0,i=us(o)||r?.reason==="EExpiredTransaction"||!(o instanceof Error)?"":`${o.message.replace(/\.$/,"")}. `,a=`Th\
+E?o:void 0,i=ls(o)||r?.reason==="EExpiredTransaction"||!(o instanceof Error)?"":`${o.message.replace(/\.$/,"")}. `,a=`Th\
 e outcome of transaction ${e} is unknown. ${i}It may have taken effect, or may still do so. An unchanged balance, or "no\
 t found" at /ledger/transactions/${e} in the dashboard, proves nothing until the account's nonce is above ${t} or epoch ${n}\
  has ended.`,c=new E(r?.code??"Unavailable",a,{cause:o,reason:"OUTCOME_UNKNOWN"});return c.mayHavePaid=!0,c}function Ja(e,t){
@@ -357,14 +357,14 @@ Math.min(n,$i));try{return this.#e?.throwIfAborted(),await t()}catch(r){let s=th
 t||this.#o()}};function cr(e){return e instanceof Error?(e.cause===void 0?"":cr(e.cause))||e.message:String(e)}Dn();var Mi=4<<20,Yt=class{maxAttempts;url;#t;#n;#e;constructor(t,n){this.url=Ui(t),this.maxAttempts=n.maxAttempts??4,this.#t=
 n.retryDelay??1e3,this.#n=n.timeout??1e5,this.#e=(o,r)=>(n.fetch??fetch)(o,r),gt("maxAttempts",this.maxAttempts,1),gt("r\
 etryDelay",this.#t,0),gt("timeout",this.#n,1)}retries(t){return new $e(this.maxAttempts,this.#t,t)}async send(t,n){let o=new URL(
-t,this.url);for(let[u,h]of Object.entries(n.query??{}))h!==void 0&&o.searchParams.set(u,String(h));let r=new Headers(n.headers),
+t,this.url);for(let[l,h]of Object.entries(n.query??{}))h!==void 0&&o.searchParams.set(l,String(h));let r=new Headers(n.headers),
 s=new Ne(this.url.origin,n.signal),i={method:n.method??"GET",headers:r,body:n.body??null,signal:s.signal},a=Math.round(this.#n*
 (1+(n.work??0)/Mi)),c=await s.wait(()=>this.#e(o,i),a),d=new ke(c,s,this.#n);if(!c.ok)throw await d.toError();return d}get(t,n,o,r){
 let s={query:n,headers:{Accept:"application/json"},signal:r};return this.retries(r).run(async()=>(await this.send(t,s)).
 json(o))}};function Ui(e){let t=URL.canParse(e)?new URL(e):void 0;if(t?.protocol!=="http:"&&t?.protocol!=="https:")throw new TypeError(
 `Invalid gateway ${JSON.stringify(e)}: expected a URL that starts with http:// or https://.`);if(t.username||t.password)
 throw new TypeError("A gateway's URL cannot have a user or password. Send them with the fetch option.");return t.pathname.
-endsWith("/")||(t.pathname+="/"),t}function lr(){let e=[];document.addEventListener("focusin",t=>{!(t.target instanceof Element)||t.target.closest("dialog")||
+endsWith("/")||(t.pathname+="/"),t}function ur(){let e=[];document.addEventListener("focusin",t=>{!(t.target instanceof Element)||t.target.closest("dialog")||
 (e=t.target.closest(".wallet")?t.composedPath().filter(n=>n instanceof HTMLElement):[])}),new MutationObserver(()=>{if(e[0]?.
 isConnected!==!1||document.activeElement!==document.body)return;let t=e.find(n=>n.isConnected&&n.matches("article, secti\
 on"));e=[],t?.setAttribute("tabindex","-1"),t?.focus({preventScroll:!0})}).observe(document.body,{childList:!0,subtree:!0})}function $(e,t,...n){let o=Object.assign(document.createElement(e),t);return o.append(...n),o}function zt(e,t,n="button"){
@@ -391,21 +391,21 @@ let r=t.startsWith("0x")?qt(t):(await Kt(e,o)).find(({name:i})=>i===t)?.id;if(r=
 s no storage node ${JSON.stringify(t)}.`);let s=new dt;return{transaction:s,created:s.stake(r,n),warnings:await pr(e,r,o)}}
 async function Dr(e,{address:t,height:n},o,r,s){let i=qt(o),a=(await hr(e,n,s)).find(p=>p.id===i);if(!a)throw new E("Not\
 Found",`Proposal ${i} is not open. Voting ends with the epoch of a proposal.`);let d=(await Me(e,t,n,s)).filter(({canVote:p,
-votes:m})=>p&&m.every(w=>w.proposal!==i)),[u,...h]=en(d,1).map(p=>ua(p,i,r));if(!u)throw new E("Refused",`Account ${t} h\
-as no active stake that has not voted on this proposal.`);return{proposal:a,ballots:[u,...h]}}function ua(e,t,n){let o=new dt;
+votes:m})=>p&&m.every(w=>w.proposal!==i)),[l,...h]=en(d,1).map(p=>la(p,i,r));if(!l)throw new E("Refused",`Account ${t} h\
+as no active stake that has not voted on this proposal.`);return{proposal:a,ballots:[l,...h]}}function la(e,t,n){let o=new dt;
 for(let r of e)o.voteWithStake(r.id,t,n);return{transaction:o,principal:e.reduce((r,s)=>r+s.principal,0n)}}ht();Xt();Qt();At();Ot();Z();var xa=I({activation:M(V),leaves:M(V),payout:M(et)}),Gr={height:V,reason:M(z),cost:I({storage:et,write:et,other:et})},
 Ea=I({...Gr,events:nt(I({fields:xa}))}),Sa=I({receipt:M(I(Gr)),oldest:V,hasOlder:it});async function Vr(e,t,n){try{for(let o;;){
 let{receipt:r,oldest:s,hasOlder:i}=await e.get(`v1/ledger/transactions/${t}`,{from:n,before:o},Sa,void 0);if(r)return r;
 if(s<=n)return"absent";if(!i||s>=(o??1/0))return"unknown";o=s}}catch(o){if(o instanceof E&&(!o.isTransient||o.reason==="\
 EVENTS_UNREADABLE"))return"unknown";throw o}}async function nn(e,t,n){let o={"Content-Type":"application/octet-stream",Accept:"\
 application/json"};return(await e.send(`v1/ledger/${t}`,{method:"POST",headers:o,body:n})).json(Ea)}function on({events:e},t){
-return e.map(n=>n.fields[t]).find(n=>n!==void 0)}var lo="application/vnd.walrus.collection",uo="application/vnd.walrus.collection-part";function fo(e){return e.contentType===
-lo||e.contentType===uo}function Aa(e){return e.toSorted((t,n)=>n.endEpoch-t.endEpoch)[0]}function rn(e,t){return Aa((e.owned??
+return e.map(n=>n.fields[t]).find(n=>n!==void 0)}var uo="application/vnd.walrus.collection",lo="application/vnd.walrus.collection-part";function fo(e){return e.contentType===
+uo||e.contentType===lo}function Aa(e){return e.toSorted((t,n)=>n.endEpoch-t.endEpoch)[0]}function rn(e,t){return Aa((e.owned??
 []).filter(n=>fo(n)&&!(t&&n.deletable)))}function ho(e,{permanent:t,hasAccount:n}){let o=n||t?void 0:e.endEpoch,r=[rn(e,
 t)?.endEpoch,e.permanentEndEpoch,e.kept?.fundedUntilEpoch,o];return Math.max(...r.map(s=>s??0))}Z();At();ht();var Ta="walrus-site",Ba="walrus-site-previous";var Oa="walrus-site-name";function Ra(e){return/^(?!-)[a-z0-9-]{0,62}[a-z0-9]$/.test(e)}function sn(e){let t=(o,r)=>r(e.
 get(o)??"")?e.get(o):void 0,n=t(Ta,Ht);if(n!==void 0)return{collectionId:n,previousCollectionId:t(Ba,Ht),name:t(Oa,Ra)}}async function Yr(e,t,n,o){let r=new Set;for await(let{id:s,attributes:i}of co(e.gateway,"sites",t,o)){let a=sn(i);if(a?.
 collectionId===n)throw new E("Refused",`The site ${a.name??s} shows collection ${n}. Move or delete the site first.`);a&&
-r.add(a.collectionId)}for await(let s of co(e.gateway,"collections",t,o))r.add(s.blobId);return r.delete(n),r}St();ds();To();At();ht();var Oo;async function ls(e,t,n){Oo??=Ha(n);let o=new(await Oo).BlobEncoder(t),r;try{[r]=o.compute_metadata(e)}catch(s){
+r.add(a.collectionId)}for await(let s of co(e.gateway,"collections",t,o))r.add(s.blobId);return r.delete(n),r}St();ds();To();At();ht();var Oo;async function us(e,t,n){Oo??=Ha(n);let o=new(await Oo).BlobEncoder(t),r;try{[r]=o.compute_metadata(e)}catch(s){
 let i="Publish large files as a collection, or set trustGateway.";throw new RangeError(`Cannot compute the blob id of ${e.
 length} bytes (${String(s)}). ${i}`,{cause:s})}return o.free(),fe(Uint8Array.from(r))}async function Ha(e){try{let t=await import("@mysten/walrus-wasm"),
 n=async o=>t.default(o===void 0?void 0:{module_or_path:o});return await n(e).catch(o=>{let r=e===void 0&&qa();if(!r)throw o;
@@ -435,9 +435,9 @@ sender?.address}get verifiedHeight(){return this.#t?.height??this.options.minHei
 t)}trusts(t){return t.trustGateway??this.options.trustGateway??!1}async getState(t){let n=await this.#e();if(n){let{networkId:h,
 shards:p,epochDuration:m,maxEpochs:w}=n.genesis,{epoch:S,time:g}=await n.prove(er,t),j=g.getTime();return{networkId:h,shards:p,
 calendar:new xe({now:j,epoch:S,nextStart:j,epochDuration:m,maxEpochs:w})}}let o=await re(this.gateway,t),{networkId:r,epoch:s,
-nShards:i,epochDurationMs:a,maxEpochsAhead:c}=o,d=o.head.time||Date.now(),u=Math.max((o.epochStart??d)+a,d);return this.#n=
-i,{networkId:r,shards:i,calendar:new xe({now:d,epoch:s,nextStart:u,epochDuration:a,maxEpochs:c})}}async getShards(t){return(await this.#e())?.
-genesis.shards??this.#n??(await this.getState(t)).shards}async computeBlobId(t,n){return ls(t,await this.getShards(n),this.
+nShards:i,epochDurationMs:a,maxEpochsAhead:c}=o,d=o.head.time||Date.now(),l=Math.max((o.epochStart??d)+a,d);return this.#n=
+i,{networkId:r,shards:i,calendar:new xe({now:d,epoch:s,nextStart:l,epochDuration:a,maxEpochs:c})}}async getShards(t){return(await this.#e())?.
+genesis.shards??this.#n??(await this.getState(t)).shards}async computeBlobId(t,n){return us(t,await this.getShards(n),this.
 options.wasmUrl)}async findCompactBlob(t,n){let{CompactBlob:o}=await import("./blobs/compact.ts");return o.find(this.gateway,
 t,await this.getShards(n),n)}async prove(t,n){return(await this.#e())?.prove(t,n)}async confirm(t,n,o,r){let s=await this.
 prove(t,o);if(s&&!r(s))throw new E("VerificationFailed",`The gateway reports blob ${t} as ${n}, but the ledger's proof d\
@@ -464,13 +464,13 @@ E&&e.isTransient?"The gateway cannot be reached from this browser. Try again lat
 e)}function bt(e){return e.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,t=>`\\u${t.charCodeAt(0).toString(16).padStart(
 4,"0")}`)}function ms(e){return/^[\w./:-]+$/.test(e)?e:`'${bt(e).replaceAll("'","'\\''")}'`}function vt(e){return`${e.slice(
 0,6)}\u2026${e.slice(-4)}`}var nc=3e4;function Po({id:e,blobId:t,attributes:n}){let o=sn(n);if(o)return{collectionId:o.collectionId,siteId:e,subject:`\
-the site ${o.name??vt(e)}`};let r=n.get("content-type");if(r===uo)throw new tt("This is a part of a collection. Extend o\
-r delete the whole collection.");return r===lo?{collectionId:t,siteId:void 0,subject:`the collection ${vt(t)}`}:void 0}async function ys(e,{
+the site ${o.name??vt(e)}`};let r=n.get("content-type");if(r===lo)throw new tt("This is a part of a collection. Extend o\
+r delete the whole collection.");return r===uo?{collectionId:t,siteId:void 0,subject:`the collection ${vt(t)}`}:void 0}async function ys(e,{
 collectionId:t,subject:n},o){let r=ws(e,[]),s=await mn(r,t,!0,void 0),i=await ie(e.gateway,[...s.blobs.keys(),t],e.owner,
-void 0),a={hasAccount:!0,permanent:rn(ft(i,i.length-1),!0)!==void 0},c=ir(i.map(w=>ho(w,a))),d=c+o,u=i.filter(w=>ho(w,a)<
-d),h=d-(await r.getState(void 0)).calendar.epoch,p=["collection","extend",t,"--epochs",String(h)],m=new dt;for(let w of u){
+void 0),a={hasAccount:!0,permanent:rn(ft(i,i.length-1),!0)!==void 0},c=ir(i.map(w=>ho(w,a))),d=c+o,l=i.filter(w=>ho(w,a)<
+d),h=d-(await r.getState(void 0)).calendar.epoch,p=["collection","extend",t,"--epochs",String(h)],m=new dt;for(let w of l){
 let S=rn(w,a.permanent);if(!S)throw new tt(`A part of ${n} has expired, or is not yours. Publish its files again.`);m.extendBlob(
-S.objectId,d-S.endEpoch)}return gs(u.length,p),{title:`Extend ${n} by ${xs(o,"epoch")}?`,transaction:m,command:p,done:`Y\
+S.objectId,d-S.endEpoch)}return gs(l.length,p),{title:`Extend ${n} by ${xs(o,"epoch")}?`,transaction:m,command:p,done:`Y\
 ou have extended ${n} until epoch ${d} begins.`,describe:()=>`All its parts then last until epoch ${d} begins. Now the f\
 irst one ends when epoch ${c} begins.`}}function bs(e,t){let{siteId:n,subject:o}=t;return n===void 0?rc(e,t):oc(n,o)}function oc(e,t){
 let n=new dt;return n.burnBlob(e),{title:`Delete ${t} for good?`,transaction:n,command:["site","delete",e],done:`You hav\
@@ -478,15 +478,15 @@ e deleted ${t}.`,describe:()=>"This destroys the site's address: every link to i
  it. This cannot be undone. Its files stay stored as a collection, and nothing is refunded."}}async function rc(e,{collectionId:t,
 subject:n}){let o=[],r=ws(e,o),s=await Yr(r,e.owner,t,void 0),i=await new wn(r,t,void 0).plan(s),c=(await ie(e.gateway,[
 ...i,t],e.owner,void 0)).flatMap(({owned:h=[]})=>h).filter(h=>h.deletable&&fo(h));if(c.length===0)throw new tt(`This wal\
-let has no deletable copy of ${n}.`);let d=["collection","delete",t];gs(c.length,d);let u=new dt;for(let h of c)u.deleteBlob(
-h.objectId);return{title:`Delete ${n} for good?`,transaction:u,command:d,done:`You have deleted ${n}.`,describe:()=>`Thi\
+let has no deletable copy of ${n}.`);let d=["collection","delete",t];gs(c.length,d);let l=new dt;for(let h of c)l.deleteBlob(
+h.objectId);return{title:`Delete ${n} for good?`,transaction:l,command:d,done:`You have deleted ${n}.`,describe:()=>`Thi\
 s destroys your copy of all its files, in ${xs(c.length,"blob")}, and no site can roll back to it. This cannot be undone\
 , and nothing is refunded. Parts that your other collections need, and copies of others, stay readable.`+o.map(h=>` ${bt(
 h)}`).join("")}}function ws({gateway:e},t){return new Sn(e.url,{trustGateway:!0,maxAttempts:2,timeout:nc,onWarning:n=>t.
 push(n)})}function gs(e,t){if(e>tn)throw new tt(`It has too many parts for one transaction. Use the command: walrus ${t.
-join(" ")}`)}function xs(e,t){return`${e} ${t}${e===1?"":"s"}`}var sc=new Map([["stake",ic],["request",ac],["withdraw",cc],["vote",dc],["extend",lc],["delete",uc]]);function Es(e,t){let n=sc.
+join(" ")}`)}function xs(e,t){return`${e} ${t}${e===1?"":"s"}`}var sc=new Map([["stake",ic],["request",ac],["withdraw",cc],["vote",dc],["extend",uc],["delete",lc]]);function Es(e,t){let n=sc.
 get(e);if(!n)throw new TypeError(`The wallet has no action ${JSON.stringify(e)}.`);return n(t)}async function ic({gateway:e,
-fields:t}){let n=ur(t.get("amount")??"");if(n===void 0)throw new tt("Enter an amount of WAL, such as 100 or 1.5.");let o=(await Kt(
+fields:t}){let n=lr(t.get("amount")??"");if(n===void 0)throw new tt("Enter an amount of WAL, such as 100 or 1.5.");let o=(await Kt(
 e)).find(({id:d})=>d===t.get("node"));if(!o)throw new tt("Choose a node.");let{transaction:r,warnings:s}=await Fr(e,o.id,
 n),i=s.map(d=>`Warning: ${bt(d)} `).join(""),a=/^[A-Za-z][\w.-]*$/.test(o.name),c=`${at(n)} with ${a?o.name:`\u201C${bt(
 o.name)}\u201D (${vt(o.id)})`}`;return{title:`Stake ${c}?`,transaction:r,command:["stake","--node",a?o.name:o.id,"--amou\
@@ -503,12 +503,12 @@ ithdraw-stake",t],done:`You have withdrawn the stake of ${n}.`,describe:r=>`The 
 e,{address:t,height:0},n.get("proposal")??"",o==="for"),[{transaction:i,principal:a}]=s,c=at(a),d=s.length>1?" Your stak\
 es do not fit into one transaction, so vote again with the others.":"";return{title:`Vote ${o} \u201C${bt(r.title)}\u201D?`,
 transaction:i,isVote:!0,command:["vote",r.id,`--${o}`],done:`You have voted ${o} with ${c}.${d}`,describe:()=>`${bt(r.details)}\
- Your ${c} count ${o} it, whatever their nodes vote. A vote is final.${d}`}}async function lc(e){let{gateway:t,fields:n}=e,
+ Your ${c} count ${o} it, whatever their nodes vote. A vote is final.${d}`}}async function uc(e){let{gateway:t,fields:n}=e,
 o=n.get("epochs")?.trim()??"";if(!/^[1-9]\d{0,5}$/.test(o))throw new tt("Enter a whole number of epochs.");let r=qt(n.get(
 "object")??""),s=await ao(t,r,void 0),i=Po(s);if(i)return ys(e,i,Number(o));let{blobId:a,storage:c}=s,d=new dt;d.extendBlob(
-r,Number(o));let u=c.endEpoch+Number(o);return{title:`Extend this file by ${o} ${o==="1"?"epoch":"epochs"}?`,transaction:d,
-command:["extend","--blob-obj-id",r,"--epochs-extended",o],done:`The file is now stored until epoch ${u} begins.`,describe:()=>`\
-Blob ${a} then expires when epoch ${u} begins, instead of epoch ${c.endEpoch}.`}}async function uc(e){let t=qt(e.fields.
+r,Number(o));let l=c.endEpoch+Number(o);return{title:`Extend this file by ${o} ${o==="1"?"epoch":"epochs"}?`,transaction:d,
+command:["extend","--blob-obj-id",r,"--epochs-extended",o],done:`The file is now stored until epoch ${l} begins.`,describe:()=>`\
+Blob ${a} then expires when epoch ${l} begins, instead of epoch ${c.endEpoch}.`}}async function lc(e){let t=qt(e.fields.
 get("object")??""),n=await ao(e.gateway,t,void 0),o=Po(n);if(o)return bs(e,o);let r=new dt;return r.deleteBlob(t),{title:"\
 Delete this file?",transaction:r,command:["delete","--object-ids",t],done:"You have deleted the file.",describe:()=>`Thi\
 s destroys your copy of blob ${n.blobId}, which cannot be undone. Nothing is refunded. Copies that others have stored st\
@@ -519,8 +519,8 @@ this.#s);constructor(){this.#r.setAttribute("aria-labelledby",this.#t.id),this.c
 costs:o},r){let s=o.map(([c,d])=>$("div",{},$("dt",{},c),$("dd",{},d))),i=$("button",{type:"button",className:"link",title:"\
 Copy the command"},"Copy");i.dataset.copy=r,this.#t.textContent=t,this.#n.replaceChildren($("p",{id:"wallet-effect"},n),
 $("dl",{className:"facts"},...s),$("p",{className:"quiet"},"The same with the command:",i),$("pre",{},r)),this.#r.setAttribute(
-"aria-describedby","wallet-effect");let a=new Promise(c=>{let u=zt("Confirm",()=>{u.disabled=!0,this.#o.textContent="Clo\
-se",this.#o.focus(),c(!0)},"button filled");this.#s.append(u)});return Promise.race([a,this.closed.then(()=>!1)])}showProgress(t){
+"aria-describedby","wallet-effect");let a=new Promise(c=>{let l=zt("Confirm",()=>{l.disabled=!0,this.#o.textContent="Clo\
+se",this.#o.focus(),c(!0)},"button filled");this.#s.append(l)});return Promise.race([a,this.closed.then(()=>!1)])}showProgress(t){
 this.#e.textContent=t}showOutcome({isDone:t,text:n}){this.#t.textContent=An(t),this.#n.replaceChildren(),this.#r.removeAttribute(
 "aria-describedby"),this.#e.textContent=n,this.#o.textContent="Close",this.#s.querySelector(".filled")?.remove()}};Ot();var On="walrus-wallet-sent:",As="walrus-wallet-sent",fc=10,Ts=I({digest:z,networkId:z,sender:z,time:V,title:z,command:z,
 outcome:M(I({isDone:M(it),text:z,height:M(V)}))});function Rn(e,t){return Object.entries(localStorage).filter(([n])=>n.startsWith(
@@ -537,7 +537,7 @@ tory")?.replaceChildren(...e.length>0?[t,n,o]:[])}function hc({digest:e,time:t,t
 quiet"},$("time",{dateTime:i},i.slice(0,16).replace("T"," ")));if(o?.height!==void 0||o?.isDone===void 0){let d=`ledger/\
 transactions/${e}${o?.height===void 0?"":`?block=${o.height}`}`;a.append(" \xB7 ",$("a",{className:"id",href:d},vt(e)))}
 let c=o&&!o.isDone?[$("p",{},o.text)]:[];return $("li",{},$("p",{},n.replace(/\?$/,"")," ",s),...c,a)}so();ee();ee();function jn(e,t,n=()=>{}){if(!Array.isArray(e))throw new TypeError(`"${t}" expected array, got type=${typeof e}`);for(let o=0;o<
-e.length;o++)n(e[o],`${t}[${o}]`);return e}var lt=(e,t,n)=>ct(e,t,n),ce=pt;function Pt(e,t="object"){if(e===null||typeof e!="object"||Array.isArray(e)||ArrayBuffer.isView(e)||Object.prototype.toString.
+e.length;o++)n(e[o],`${t}[${o}]`);return e}var ut=(e,t,n)=>ct(e,t,n),ce=pt;function Pt(e,t="object"){if(e===null||typeof e!="object"||Array.isArray(e)||ArrayBuffer.isView(e)||Object.prototype.toString.
 call(e)!=="[object Object]")throw new TypeError(t==="object"?"expected valid options object":`"${t}" expected object, go\
 t type=${typeof e}`);return e}var Ps=(e,t)=>Object.prototype.hasOwnProperty.call(e,t);function X(e,t){let n=e;if(Ps(n,t))
 return e[t];if(t in n){for(let o=Object.getPrototypeOf(n);o!==null;o=Object.getPrototypeOf(o))if(Ps(o,t)){if(o===Object.
@@ -550,11 +550,11 @@ let n=t&&`"${t}" `;throw new TypeError(n+"expected number, got type="+typeof e)}
 " `;throw new RangeError(n+"expected safe integer, got "+e)}}function $s(e){if(typeof e!="string")throw new TypeError("hex string expected, got "+typeof e);return e===""?In:BigInt("\
 0x"+e)}function vn(e){return $s(Ge(e))}function de(e){return $s(Ge(kt(ct(e)).reverse()))}function No(e,t){if(pt(t),t===0)
 throw new Error("zero output length is invalid");e=mc(e);let n=t*2,o=e.toString(16);if(o.length>n)throw new RangeError("\
-number is too large");return Ve(o.padStart(n,"0"))}function Cs(e,t){return No(e,t).reverse()}function kt(e){return Uint8Array.from(lt(e))}function _t(e){return typeof e=="bigint"&&In<=e}function $o(e,t,n){return _t(e)&&_t(t)&&_t(n)&&t<=e&&e<n}function Co(e,t,n,o){
+number is too large");return Ve(o.padStart(n,"0"))}function Cs(e,t){return No(e,t).reverse()}function kt(e){return Uint8Array.from(ut(e))}function _t(e){return typeof e=="bigint"&&In<=e}function $o(e,t,n){return _t(e)&&_t(t)&&_t(n)&&t<=e&&e<n}function Co(e,t,n,o){
 if(!$o(t,n,o))throw new RangeError("expected valid "+e+": "+n+" <= n < "+o+", got "+t)}function Lo(e){if(e<In)throw new Error(
 "expected non-negative bigint, got "+e);return e===In?0:e.toString(2).length}var Ls=e=>(ce(e,"n"),(_s<<BigInt(e))-_s);function xt(e,t={},n={},o="object"){Pt(e,o),Pt(t,"fields"),Pt(n,"optFields");function r(i,a,c){let d=o==="object"?`param\
- "${String(i)}"`:`"${o}.${String(i)}"`,u;if(!c&&a==="function")u=e[i];else try{u=X(e,i)}catch{throw new TypeError(`${d} \
-is invalid: expected own property`)}if(c&&u===void 0)return;let h=typeof u;if(h!==a||u===null)throw new TypeError(`${d} \
+ "${String(i)}"`:`"${o}.${String(i)}"`,l;if(!c&&a==="function")l=e[i];else try{l=X(e,i)}catch{throw new TypeError(`${d} \
+is invalid: expected own property`)}if(c&&l===void 0)return;let h=typeof l;if(h!==a||l===null)throw new TypeError(`${d} \
 is invalid: expected ${a}, got ${h}`)}let s=(i,a)=>Object.entries(i).forEach(([c,d])=>r(c,d,a));s(t,!1),s(n,!0)}var st=BigInt(0),K=BigInt(1),Ft=BigInt(2),Fs=BigInt(3),Mo=BigInt(4),Ds=BigInt(5),yc=BigInt(7),Hs=BigInt(8),bc=BigInt(9),
 wc=BigInt(15),qs=BigInt(16),gc=BigInt("0x10000000000000000");function ot(e,t){if(t<=st)throw new Error("mod: expected po\
 sitive modulus, got "+t);let n=e%t;return n>=st?n:t+n}function xc(e,t,n){if(n<=K)throw new Error("pow: expected modulus \
@@ -570,21 +570,21 @@ function Ms(e,t){if(e===st)throw new Error("invert: expected non-zero number");i
 st)throw new Error(t+": expected odd modulus, got "+e)}function Ws(e,t){let n=e,o=(n.ORDER+K)/Mo,r=n.pow(t,o);return Uo(
 n,r,t),r}function Ec(e,t){let n=e,o=(n.ORDER-Ds)/Hs,r=n.mul(t,Ft),s=n.pow(r,o),i=n.mul(t,s),a=n.mul(n.mul(i,Ft),s),c=n.mul(
 i,n.sub(a,n.ONE));return Uo(n,c,t),c}function Sc(e){let t=kn(e),n=Gs(e),o=n(t,t.neg(t.ONE)),r=n(t,o),s=n(t,t.neg(o)),i=(e+
-yc)/qs;return((a,c)=>{let d=a,u=d.pow(c,i),h=d.mul(u,o),p=d.mul(u,r),m=d.mul(u,s),w=d.eql(d.sqr(h),c),S=d.eql(d.sqr(p),c);
-u=d.cmov(u,h,w),h=d.cmov(m,p,S);let g=d.eql(d.sqr(h),c),j=d.cmov(u,h,g);return Uo(d,j,c),j})}function Gs(e){if(e<Fs)throw new Error(
+yc)/qs;return((a,c)=>{let d=a,l=d.pow(c,i),h=d.mul(l,o),p=d.mul(l,r),m=d.mul(l,s),w=d.eql(d.sqr(h),c),S=d.eql(d.sqr(p),c);
+l=d.cmov(l,h,w),h=d.cmov(m,p,S);let g=d.eql(d.sqr(h),c),j=d.cmov(l,h,g);return Uo(d,j,c),j})}function Gs(e){if(e<Fs)throw new Error(
 "sqrt is not defined for small field");Fo(e,"tonelliShanks");let t=e-K,n=0;for(;t%Ft===st;)t/=Ft,n++;let o=Ft,r=kn(e);for(;Te(
 r,o)===1;)if(o++>1e3)throw new Error("Cannot find square root: probably non-prime P");if(n===1)return Ws;let s=r.pow(o,t),
-i=(t+K)/Ft;return function(c,d){let u=c;if(u.is0(d))return d;if(Te(u,d)!==1)throw new Error("Cannot find square root");let h=n,
-p=u.mul(u.ONE,s),m=u.pow(d,t),w=u.pow(d,i);for(;!u.eql(m,u.ONE);){if(u.is0(m))throw new Error("Cannot find square root: \
-probably non-prime P");let S=1,g=u.sqr(m);for(;!u.eql(g,u.ONE);)if(S++,g=u.sqr(g),S===h)throw new Error("Cannot find squ\
-are root");let j=K<<BigInt(h-S-1),k=u.pow(p,j);h=S,p=u.sqr(k),m=u.mul(m,p),w=u.mul(w,k)}return w}}function Ac(e){return Fo(
+i=(t+K)/Ft;return function(c,d){let l=c;if(l.is0(d))return d;if(Te(l,d)!==1)throw new Error("Cannot find square root");let h=n,
+p=l.mul(l.ONE,s),m=l.pow(d,t),w=l.pow(d,i);for(;!l.eql(m,l.ONE);){if(l.is0(m))throw new Error("Cannot find square root: \
+probably non-prime P");let S=1,g=l.sqr(m);for(;!l.eql(g,l.ONE);)if(S++,g=l.sqr(g),S===h)throw new Error("Cannot find squ\
+are root");let j=K<<BigInt(h-S-1),k=l.pow(p,j);h=S,p=l.sqr(k),m=l.mul(m,p),w=l.mul(w,k)}return w}}function Ac(e){return Fo(
 e,"Fp.sqrt"),e%Mo===Fs?Ws:e%Hs===Ds?Ec:e%qs===bc?Sc(e):Gs(e)}var Vs=(e,t)=>(ot(e,t)&K)===K,Tc=["create","isValid","is0",
-"neg","inv","sqrt","sqr","eql","add","sub","mul","pow","div","addN","subN","mulN","sqrN"];function le(e){if(Pt(e,"field"),
+"neg","inv","sqrt","sqr","eql","add","sub","mul","pow","div","addN","subN","mulN","sqrN"];function ue(e){if(Pt(e,"field"),
 typeof e.ORDER!="bigint")throw new TypeError('param "ORDER" is invalid: expected bigint, got '+typeof e.ORDER);Ae(e.BYTES,
 "BYTES"),Ae(e.BITS,"BITS");for(let t of Tc)Ut(e[t],"field."+t);if(e.BYTES<1||e.BITS<1)throw new Error("invalid field: ex\
-pected BYTES/BITS > 0");if(e.ORDER<=K)throw new Error("invalid field: expected ORDER > 1, got "+e.ORDER);return e}function _n(e,t,n=!1){le(e),jn(t,"nums"),yt(n,"passZero");let o=e,r=new Array(t.length).fill(n?o.ZERO:void 0),s=t.reduce(
+pected BYTES/BITS > 0");if(e.ORDER<=K)throw new Error("invalid field: expected ORDER > 1, got "+e.ORDER);return e}function _n(e,t,n=!1){ue(e),jn(t,"nums"),yt(n,"passZero");let o=e,r=new Array(t.length).fill(n?o.ZERO:void 0),s=t.reduce(
 (a,c,d)=>o.is0(c)?a:(r[d]=a,o.mul(a,c)),o.ONE),i=o.inv(s);return t.reduceRight((a,c,d)=>o.is0(c)?a:(r[d]=o.mul(a,r[d]),o.
-mul(a,c)),i),r}function Te(e,t){le(e);let n=e;Fo(n.ORDER,"FpLegendre");let o=(n.ORDER-K)/Ft,r=n.pow(t,o),s=n.eql(r,n.ONE),i=n.eql(r,n.ZERO),
+mul(a,c)),i),r}function Te(e,t){ue(e);let n=e;Fo(n.ORDER,"FpLegendre");let o=(n.ORDER-K)/Ft,r=n.pow(t,o),s=n.eql(r,n.ONE),i=n.eql(r,n.ZERO),
 a=n.eql(r,n.neg(n.ONE));if(!s&&!i&&!a)throw new Error("invalid Legendre symbol result");return s?1:i?0:-1}function Bc(e,t){if(t!==void 0&&ce(t),e<=st)throw new Error("invalid n length: expected positive n, got "+e);if(t!==void 0&&
 t<1)throw new Error("invalid n length: expected positive bit length, got "+t);let n=Lo(e);if(t!==void 0&&t<n)throw new Error(
 `invalid n length: expected nBitLength (${t}) >= bitLen(n) (${n})`);let o=t!==void 0?t:n,r=Math.ceil(o/8);return{nBitLength:o,
@@ -593,22 +593,22 @@ throw new Error("invalid field: expected ORDER > 1, got "+t);let o;this.isLE=!1,
 boolean",allowedLengths:"object",modFromBytes:"boolean"});let r=X(n,"BITS"),s=X(n,"sqrt"),i=X(n,"isLE"),a=X(n,"allowedLe\
 ngths"),c=X(n,"modFromBytes");typeof r=="number"&&(o=r),typeof s=="function"&&Object.defineProperty(this,"sqrt",{value:s,
 enumerable:!0}),typeof i=="boolean"&&(this.isLE=i),a&&(this._lengths=Object.freeze(a.slice())),typeof c=="boolean"&&(this.
-_mod=c);let{nBitLength:d,nByteLength:u}=Bc(t,o);if(u>2048)throw new Error("invalid field: expected ORDER of <= 2048 byte\
-s");this.ORDER=t,this.BITS=d,this.BYTES=u,Object.freeze(this)}create(t){return ot(t,this.ORDER)}isValid(t){if(typeof t!=
+_mod=c);let{nBitLength:d,nByteLength:l}=Bc(t,o);if(l>2048)throw new Error("invalid field: expected ORDER of <= 2048 byte\
+s");this.ORDER=t,this.BITS=d,this.BYTES=l,Object.freeze(this)}create(t){return ot(t,this.ORDER)}isValid(t){if(typeof t!=
 "bigint")throw new TypeError("invalid field element: expected bigint, got "+typeof t);return st<=t&&t<this.ORDER}is0(t){
 return t===st}isValidNot0(t){return!this.is0(t)&&this.isValid(t)}isOdd(t){return(t&K)===K}neg(t){return ot(-t,this.ORDER)}eql(t,n){
 return t===n}sqr(t){return ot(t*t,this.ORDER)}add(t,n){return ot(t+n,this.ORDER)}sub(t,n){return ot(t-n,this.ORDER)}mul(t,n){
 return ot(t*n,this.ORDER)}pow(t,n){return xc(t,n,this.ORDER)}div(t,n){return ot(t*Ms(n,this.ORDER),this.ORDER)}sqrN(t){return t*
 t}addN(t,n){return t+n}subN(t,n){return t-n}mulN(t,n){return t*n}inv(t){return Ms(t,this.ORDER)}sqrt(t){let n=Us.get(this);
 return n||Us.set(this,n=Ac(this.ORDER)),n(this,t)}toBytes(t){return this.isLE?Cs(t,this.BYTES):No(t,this.BYTES)}fromBytes(t,n=!1){
-lt(t),yt(n,"skipValidation");let{_lengths:o,BYTES:r,isLE:s,ORDER:i,_mod:a}=this;if(o){if(t.length<1||!o.includes(t.length)||
+ut(t),yt(n,"skipValidation");let{_lengths:o,BYTES:r,isLE:s,ORDER:i,_mod:a}=this;if(o){if(t.length<1||!o.includes(t.length)||
 t.length>r)throw new Error("Field.fromBytes: expected "+o+" bytes, got "+t.length);let d=new Uint8Array(r);d.set(t,s?0:d.
 length-t.length),t=d}if(t.length!==r)throw new Error("Field.fromBytes: expected "+r+" bytes, got "+t.length);let c=s?de(
 t):vn(t);if(a&&(c=ot(c,i)),!n&&!this.isValid(c))throw new Error("invalid field element: outside of range 0..ORDER");return c}invertBatch(t){
 return _n(this,t,!0)}cmov(t,n,o){return yt(o,"condition"),o?n:t}};function kn(e,t={}){return Object.freeze(Pn.prototype),
 new Pn(e,t)}var qo=BigInt(0),Be=BigInt(1),Oc=BigInt(4),Do=16,Ys=128,Rc=5,zs=2**31;function Oe(e){let t=e;if(typeof t!="function")throw new TypeError(
 '"Point" expected constructor, got type='+typeof e);Ut(t.fromAffine,"Point.fromAffine"),Ut(t.fromBytes,"Point.fromBytes"),
-Ut(t.fromHex,"Point.fromHex"),Pt(t.BASE,"Point.BASE"),Pt(t.ZERO,"Point.ZERO"),le(t.Fp),le(t.Fn)}function Xs(e,t){Oe(e),Ks(
+Ut(t.fromHex,"Point.fromHex"),Pt(t.BASE,"Point.BASE"),Pt(t.ZERO,"Point.ZERO"),ue(t.Fp),ue(t.Fn)}function Xs(e,t){Oe(e),Ks(
 t,e);let n=_n(e.Fp,t.map(o=>o.Z));return t.map((o,r)=>e.fromAffine(o.toAffine(n[r])))}function Ic(e,t,n=1){if(ce(e,"wind\
 owSize"),e<n||e>t)throw new RangeError("invalid window size, expected ["+n+".."+t+"], got W="+e)}function jc(e,t){let n=e*
 (4*t+128);if(n>zs)throw new RangeError("invalid window size: table would need ~"+Math.ceil(n/2**20)+" MiB, max "+zs/2**20+
@@ -623,9 +623,9 @@ throw new Error("invalid wnaf");return a}function $c(e,t,n){let o=0;for(let s of
 1;s>=0;s--){s!==o-1&&(r=r.double());for(let i=0;i<n.length;i++){let a=n[i][s];if(a){let c=t[i][Math.abs(a)-1>>1];r=r.add(
 a<0?c.negate():c)}}}return r}var Nn=class{Point;BASE;ZERO;randomBytes;wnafPrecomputes=new WeakMap;baseCanBeBlinded;bits;constructor(t,n){
 Oe(t),this.randomBytes=vc(n,Do),this.Point=t,this.BASE=t.BASE,this.ZERO=t.ZERO,this.bits=t.Fn.BITS}buildWnafTable(t,n,o){
-let r=Math.ceil(o/n)+1,s=2**(n-1),i=[],a=t;for(let c=0;c<r;c++){let d=a;for(let u=0;u<s;u++)i.push(d),d=d.add(a);a=i[i.length-
+let r=Math.ceil(o/n)+1,s=2**(n-1),i=[],a=t;for(let c=0;c<r;c++){let d=a;for(let l=0;l<s;l++)i.push(d),d=d.add(a);a=i[i.length-
 1].double()}return{W:n,bits:o,windows:r,comp:i}}wnafCachedCT(t,n){let{W:o,windows:r,comp:s}=t,i=2**(o-1),a=Nc(n,o,r),c=this.
-ZERO,d=this.BASE;for(let u=0;u<r;u++){let h=a[u],p=u*i,m=Math.abs(h)-1,w=s[p];for(let g=1;g<i;g++)w=g===m?s[p+g]:w;let S=w.
+ZERO,d=this.BASE;for(let l=0;l<r;l++){let h=a[l],p=l*i,m=Math.abs(h)-1,w=s[p];for(let g=1;g<i;g++)w=g===m?s[p+g]:w;let S=w.
 negate();h===0?d=d.add(s[p]):c=c.add(h<0?S:w)}return{p:c,f:d}}getWnafPrecomputes(t,n,o,r){let s=this.wnafPrecomputes.get(
 n),i=s?.find(a=>a.W===t&&a.bits===o);return i||(i=this.buildWnafTable(n,t,o),typeof r=="function"&&(i={...i,comp:r(i.comp)}),
 s||(s=[],this.wnafPrecomputes.set(n,s)),s.push(i)),i}assertPoint(t){if(!(t instanceof this.Point))throw new TypeError('"\
@@ -635,8 +635,8 @@ this.getWnafPrecomputes(s,t,o,r),n)}mulCT(t,n,o){return this.validateMulInput(t,
 if(this.validateMulInput(t,n),this.randomBytes===void 0)throw new Error("randomBytes is required for scalar blinding");let r=this.
 Point.Fn.BITS+Ys,s=this.randomBytes(Do);if(!Se(s)||s.length!==Do)throw new Error("randomBytes returned invalid byte arra\
 y");s[0]=s[0]&63|128;let i=n+vn(s)*this.Point.Fn.ORDER;return this.runCT(t,i,r,o)}fixedWindowCT(t,n,o){let r=Rc,s=1<<r,i=Ls(
-r),a=new Array(s);a[0]=this.ZERO;for(let u=1;u<s;u++)a[u]=a[u-1].add(t);let c=Math.ceil(o/r),d=this.ZERO;for(let u=c-1;u>=
-0;u--){if(u!==c-1)for(let m=0;m<r;m++)d=d.double();let h=Number(n>>BigInt(u*r)&i),p=a[0];for(let m=1;m<s;m++)p=m===h?a[m]:
+r),a=new Array(s);a[0]=this.ZERO;for(let l=1;l<s;l++)a[l]=a[l-1].add(t);let c=Math.ceil(o/r),d=this.ZERO;for(let l=c-1;l>=
+0;l--){if(l!==c-1)for(let m=0;m<r;m++)d=d.double();let h=Number(n>>BigInt(l*r)&i),p=a[0];for(let m=1;m<s;m++)p=m===h?a[m]:
 p;d=d.add(p)}return{p:d,f:d}}shouldBlind(t,n){return this.randomBytes===void 0?!1:n===Be?!0:t!==this.BASE?!1:(this.baseCanBeBlinded===
 void 0&&(this.baseCanBeBlinded=this.mulUnsafe(this.BASE,this.Point.Fn.ORDER).is0()),this.baseCanBeBlinded)}mulSecret(t,n,o,r){
 return this.shouldBlind(t,o)?this.mulCTBlinded(t,n,r):this.mulCT(t,n,r)}mulUnsafe(t,n,o){if(this.assertPoint(t),!_t(n))throw new Error(
@@ -645,7 +645,7 @@ r,t,this.bits,o);return this.wnafCachedCT(s,n).p}setWindowSize(t,n){this.assertP
 (this.bits+Ys)/n)+1;jc(o*2**(n-1),this.Point.Fp.BYTES),Qs.set(t,n),this.wnafPrecomputes.delete(t)}hasWindowSize(t){return Ho(
 t)!==1}};function Cc(e,t,n,o=!1){if(Oe(e),Ks(t,e),yt(o,"allowOversized"),Pc(n,e.Fn,o?e.Fn.ORDER**Oc:void 0),t.length!==n.
 length)throw new Error("arrays of points and scalars must have equal length");let r=t.map(i=>_c(i,4)),s=n.map(i=>kc(i,4));
-return $c(e.ZERO,r,s)}function Zs(e,t,n){if(t){if(t.ORDER!==e)throw new Error("Field.ORDER must match order: Fp == p, Fn == n");return le(t),t}else
+return $c(e.ZERO,r,s)}function Zs(e,t,n){if(t){if(t.ORDER!==e)throw new Error("Field.ORDER must match order: Fp == p, Fn == n");return ue(t),t}else
 return kn(e,{isLE:n})}function Js(e,t,n={},o){if(e!=="weierstrass"&&e!=="edwards")throw new Error('expected curve type "\
 weierstrass" or "edwards"');if(o===void 0&&(o=e==="edwards"),!t||typeof t!="object")throw new Error(`expected valid ${e}\
  CURVE object`);xt(n);let r=e==="weierstrass"?"b":"d",s={};for(let c of["p","n","h","Gx","Gy","a",r]){let d=X(t,c);d!==void 0&&
@@ -657,8 +657,8 @@ add(e.mul(t.a,r),s),a=e.add(e.ONE,e.mul(t.d,e.mul(r,s)));return e.eql(i,a)}funct
 "extraOpts");let n=t,o=Js("edwards",e,n,X(n,"FpFnLE")),{Fp:r,Fn:s}=o,i=o.CURVE,{h:a}=i;if(Te(r,i.a)!==1)throw new Error(
 "edwards: CURVE.a must be a square in Fp for complete addition formulas");if(Te(r,i.d)!==-1)throw new Error("edwards: CU\
 RVE.d must be a non-square in Fp for complete addition formulas");xt(n,{},{uvRatio:"function",randomBytes:"function"});let c=X(
-n,"randomBytes")??ko,d=X(n,"uvRatio"),u=Cn<<BigInt(r.BYTES*8)-Re;if(!r.isLE)throw new RangeError("edwards: Fp must be li\
-ttle-endian");if(r.ORDER>=u>>Re)throw new RangeError("edwards: Fp needs a spare top bit for the sign of x, use wider Fp");
+n,"randomBytes")??ko,d=X(n,"uvRatio"),l=Cn<<BigInt(r.BYTES*8)-Re;if(!r.isLE)throw new RangeError("edwards: Fp must be li\
+ttle-endian");if(r.ORDER>=l>>Re)throw new RangeError("edwards: Fp needs a spare top bit for the sign of x, use wider Fp");
 function h(O){if(!r.isOdd)throw new Error("Field does not have .isOdd()");return r.isOdd(O)}let p=d===void 0?(O,y)=>{try{
 return{isValid:!0,value:r.sqrt(r.div(O,y))}}catch{return{isValid:!1,value:$n}}}:d;if(!Mc(r,i,i.Gx,i.Gy))throw new Error(
 "bad curve params: generator point");let m=r.eql(i.a,r.neg(r.ONE))?O=>r.neg(O):r.eql(i.a,r.ONE)?O=>O:O=>r.mul(i.a,O);function w(O,y,x=!1){
@@ -666,8 +666,8 @@ let A=x?Re:$n;return Co("coordinate "+O,y,A,r.ORDER),y}function S(O){if(!(O inst
 expected")}class g{static BASE=new g(i.Gx,i.Gy,r.ONE,r.mul(i.Gx,i.Gy));static ZERO=new g(r.ZERO,r.ONE,r.ONE,r.ZERO);static Fp=r;static Fn=s;X;Y;Z;T;constructor(y,x,A,U){
 this.X=w("x",y),this.Y=w("y",x),this.Z=w("z",A,!0),this.T=w("t",U),Object.freeze(this)}static CURVE(){return i}static fromAffine(y){
 if(y instanceof g)throw new Error("extended point not allowed");let{x,y:A}=y||{};return w("x",x),w("y",A),new g(x,A,r.ONE,
-r.mul(x,A))}static fromBytes(y,x=!1){let A=r.BYTES,{a:U,d:C}=i;y=kt(lt(y,A,"point")),yt(x,"zip215");let F=kt(y),N=y[A-1];
-F[A-1]=N&-129;let _=de(F),L=x?u:r.ORDER;Co("point.y",_,$n,L);let D=r.sqr(_),q=r.sub(D,r.ONE),W=r.sub(r.mulN(C,D),U),{isValid:b,
+r.mul(x,A))}static fromBytes(y,x=!1){let A=r.BYTES,{a:U,d:C}=i;y=kt(ut(y,A,"point")),yt(x,"zip215");let F=kt(y),N=y[A-1];
+F[A-1]=N&-129;let _=de(F),L=x?l:r.ORDER;Co("point.y",_,$n,L);let D=r.sqr(_),q=r.sub(D,r.ONE),W=r.sub(r.mulN(C,D),U),{isValid:b,
 value:B}=p(q,W);if(!b)throw new RangeError("bad point: invalid y coordinate");let R=h(B),v=(N&128)!==0;if(!x&&r.is0(B)&&
 v)throw new RangeError("bad point: x=0 and x_0=1");return v!==R&&(B=r.neg(B)),g.fromAffine({x:B,y:x?r.create(_):_})}static fromHex(y,x=!1){
 return g.fromBytes(Ns(y),x)}get x(){return this.toAffine().x}get y(){return this.toAffine().y}precompute(y=6,x=!0){return yt(
@@ -680,8 +680,8 @@ equals(g.ZERO)}negate(){return new g(r.neg(this.X),this.Y,this.Z,r.neg(this.T))}
 C=r.sqr(x),F=r.mul(r.sqr(A),Cn),N=m(U),_=r.addN(y,x),L=r.sub(r.subN(r.sqr(_),U),C),D=r.addN(N,C),q=r.subN(D,F),W=r.subN(
 N,C),b=r.mul(L,q),B=r.mul(D,W),R=r.mul(L,W),v=r.mul(q,D);return new g(b,B,v,R)}add(y){S(y);let{d:x}=i,{X:A,Y:U,Z:C,T:F}=this,
 {X:N,Y:_,Z:L,T:D}=y,q=r.mul(A,N),W=r.mul(U,_),b=r.mul(r.mulN(F,x),D),B=r.mul(C,L),R=r.sub(r.subN(r.mulN(r.addN(A,U),r.addN(
-N,_)),q),W),v=r.subN(B,b),G=r.addN(B,b),Y=r.sub(W,m(q)),f=r.mul(R,v),l=r.mul(G,Y),T=r.mul(R,Y),Q=r.mul(v,G);return new g(
-f,l,Q,T)}subtract(y){return S(y),this.add(y.negate())}multiply(y){if(!s.isValidNot0(y))throw new RangeError("invalid sca\
+N,_)),q),W),v=r.subN(B,b),G=r.addN(B,b),Y=r.sub(W,m(q)),f=r.mul(R,v),u=r.mul(G,Y),T=r.mul(R,Y),Q=r.mul(v,G);return new g(
+f,u,Q,T)}subtract(y){return S(y),this.add(y.negate())}multiply(y){if(!s.isValidNot0(y))throw new RangeError("invalid sca\
 lar: expected 1 <= sc < curve.n");let{p:x,f:A}=k.mulSecret(this,y,a,j);return j([x,A])[0]}multiplyUnsafe(y){if(!s.isValid(
 y))throw new RangeError("invalid scalar: expected 0 <= sc < curve.n");return y===$n?g.ZERO:this.is0()||y===Re?this:k.mulUnsafe(
 this,y,j)}isSmallOrder(){return this.clearCofactor().is0()}isTorsionFree(){return k.mulUnsafe(this,i.n).is0()}toAffine(y){
@@ -694,23 +694,23 @@ return`<Point ${this.is0()?"ZERO":this.toHex()}>`}}let j=O=>Xs(g,O),k=new Nn(g,c
 Object.freeze(g.prototype),Object.freeze(g),g}function oi(e,t,n={}){if(Oe(e),typeof t!="function")throw new Error('"hash" function param is required');let o=t,r=n;xt(
 r,{},{adjustScalarBytes:"function",randomBytes:"function",domain:"function",prehash:"function",zip215:"boolean",mapToCurve:"\
 function",toMontgomery:"function",toMontgomerySecret:"function"});let s=X(r,"prehash"),{BASE:i,Fp:a,Fn:c}=e;if(!c.isLE)throw new RangeError(
-"eddsa: Fn must be little-endian");let d=o.outputLen,u=2*a.BYTES;if(d!==void 0&&(Ae(d,"hash.outputLen"),d!==u))throw new Error(
-`hash.outputLen must be ${u}, got ${d}`);let h=X(r,"randomBytes")??ko,p=X(r,"toMontgomery"),m=X(r,"toMontgomerySecret"),
+"eddsa: Fn must be little-endian");let d=o.outputLen,l=2*a.BYTES;if(d!==void 0&&(Ae(d,"hash.outputLen"),d!==l))throw new Error(
+`hash.outputLen must be ${l}, got ${d}`);let h=X(r,"randomBytes")??ko,p=X(r,"toMontgomery"),m=X(r,"toMontgomerySecret"),
 w=X(r,"adjustScalarBytes"),S=w===void 0?b=>b:w,g=X(r,"domain"),j=g===void 0?(b,B,R)=>{if(yt(R,"phflag"),B.length||R)throw new Error(
 "Contexts/pre-hash are not supported");return b}:g;function k(b){return c.create(de(b))}function O(b){let B=_.secretKey;
-lt(b,_.secretKey,"secretKey");let R=lt(o(b),2*B,"hashedSecretKey"),v=S(R.slice(0,B)),G=R.slice(B,2*B),Y=k(v);return{head:v,
+ut(b,_.secretKey,"secretKey");let R=ut(o(b),2*B,"hashedSecretKey"),v=S(R.slice(0,B)),G=R.slice(B,2*B),Y=k(v);return{head:v,
 prefix:G,scalar:Y}}function y(b){let{head:B,prefix:R,scalar:v}=O(b),G=i.multiply(v),Y=G.toBytes();return{head:B,prefix:R,
 scalar:v,point:G,pointBytes:Y}}function x(b){return y(b).pointBytes}function A(b=Uint8Array.of(),...B){let R=_o(...B);return k(
-o(j(R,lt(b,void 0,"context"),!!s)))}function U(b,B,R={}){xt(R,{},{},"options"),b=kt(lt(b,void 0,"message"));let v=X(R,"c\
-ontext");v!==void 0&&(v=kt(lt(v,void 0,"context"))),s&&(b=s(b));let{prefix:G,scalar:Y,pointBytes:f}=y(B),l=A(v,G,b),T=i.
-multiply(l).toBytes(),Q=A(v,T,f,b),J=c.create(l+Q*Y);if(!c.isValid(J))throw new Error("sign failed: invalid s");let ue=_o(
-T,c.toBytes(J));return lt(ue,_.signature,"result")}let C={zip215:X(r,"zip215")};function F(b,B,R,v=C){xt(v);let G=X(v,"c\
-ontext"),Y=X(v,"zip215"),f=Y===void 0?!!C.zip215:Y,l=_.signature;b=kt(lt(b,l,"signature")),B=lt(B,void 0,"message"),R=kt(
-lt(R,_.publicKey,"publicKey")),f!==void 0&&yt(f,"zip215"),j(Uint8Array.of(),G===void 0?Uint8Array.of():lt(G,void 0,"cont\
-ext"),!!s),s&&(B=s(B));let T=l/2,Q=b.subarray(0,T),J=de(b.subarray(T,l)),ue,Qo,Jo;try{ue=e.fromBytes(R,f),Qo=e.fromBytes(
-Q,f),Jo=i.multiplyUnsafe(J)}catch{return!1}if(!f&&ue.isSmallOrder())return!1;let Ei=A(G,Q,R,B);return Qo.add(ue.multiplyUnsafe(
+o(j(R,ut(b,void 0,"context"),!!s)))}function U(b,B,R={}){xt(R,{},{},"options"),b=kt(ut(b,void 0,"message"));let v=X(R,"c\
+ontext");v!==void 0&&(v=kt(ut(v,void 0,"context"))),s&&(b=s(b));let{prefix:G,scalar:Y,pointBytes:f}=y(B),u=A(v,G,b),T=i.
+multiply(u).toBytes(),Q=A(v,T,f,b),J=c.create(u+Q*Y);if(!c.isValid(J))throw new Error("sign failed: invalid s");let le=_o(
+T,c.toBytes(J));return ut(le,_.signature,"result")}let C={zip215:X(r,"zip215")};function F(b,B,R,v=C){xt(v);let G=X(v,"c\
+ontext"),Y=X(v,"zip215"),f=Y===void 0?!!C.zip215:Y,u=_.signature;b=kt(ut(b,u,"signature")),B=ut(B,void 0,"message"),R=kt(
+ut(R,_.publicKey,"publicKey")),f!==void 0&&yt(f,"zip215"),j(Uint8Array.of(),G===void 0?Uint8Array.of():ut(G,void 0,"cont\
+ext"),!!s),s&&(B=s(B));let T=u/2,Q=b.subarray(0,T),J=de(b.subarray(T,u)),le,Qo,Jo;try{le=e.fromBytes(R,f),Qo=e.fromBytes(
+Q,f),Jo=i.multiplyUnsafe(J)}catch{return!1}if(!f&&le.isSmallOrder())return!1;let Ei=A(G,Q,R,B);return Qo.add(le.multiplyUnsafe(
 Ei)).subtract(Jo).clearCofactor().is0()}let N=a.BYTES,_={secretKey:N,publicKey:N,signature:2*N,seed:N};function L(b){return b=
-b===void 0?h(_.seed):b,lt(b,_.seed,"seed")}function D(b){return Se(b)&&b.length===_.secretKey}function q(b,B){B!==void 0&&
+b===void 0?h(_.seed):b,ut(b,_.seed,"seed")}function D(b){return Se(b)&&b.length===_.secretKey}function q(b,B){B!==void 0&&
 yt(B,"zip215");try{return!!e.fromBytes(b,B===void 0?C.zip215:B)}catch{return!1}}let W={getExtendedPublicKey:y,randomSecretKey:L,
 isValidSecretKey:D,isValidPublicKey:q,toMontgomery(b){if(p===void 0)throw new Error("Montgomery conversion is not suppor\
 ted for this curve");return p(e.fromBytes(b))},toMontgomerySecret(b){if(m===void 0)throw new Error("Montgomery conversio\
@@ -720,15 +720,15 @@ getPublicKey:x,sign:U,verify:F,utils:W,Point:e,lengths:_})}var Wo=BigInt(1),ri=B
 fffffffffffffffffffffffffffffec"),d:BigInt("0x52036cee2b6ffe738cc740797779e89800700a4d4141d8ab75eb4dca135978a3"),Gx:BigInt(
 "0x216936d3cd6e53fec0a4e231fdd6dc5c692cc7609525a7b2c9562d608f25d51a"),Gy:BigInt("0x6666666666666666666666666666666666666\
 666666666666666666666666658")};function Hc(e){let t=BigInt(10),n=BigInt(20),o=BigInt(40),r=BigInt(80),s=Go,a=e*e%s*e%s,c=wt(
-a,ri,s)*a%s,d=wt(c,Wo,s)*e%s,u=wt(d,Uc,s)*d%s,h=wt(u,t,s)*u%s,p=wt(h,n,s)*h%s,m=wt(p,o,s)*p%s,w=wt(m,r,s)*m%s,S=wt(w,r,s)*
-m%s,g=wt(S,t,s)*u%s;return{pow_p_5_8:wt(g,ri,s)*e%s,b2:a}}function ai(e){return e[0]&=248,e[31]&=127,e[31]|=64,e}var si=BigInt(
+a,ri,s)*a%s,d=wt(c,Wo,s)*e%s,l=wt(d,Uc,s)*d%s,h=wt(l,t,s)*l%s,p=wt(h,n,s)*h%s,m=wt(p,o,s)*p%s,w=wt(m,r,s)*m%s,S=wt(w,r,s)*
+m%s,g=wt(S,t,s)*l%s;return{pow_p_5_8:wt(g,ri,s)*e%s,b2:a}}function ai(e){return e[0]&=248,e[31]&=127,e[31]|=64,e}var si=BigInt(
 "19681161376707505956807079304988542015446066515923890162744021073123829784752");function qc(e,t){let n=Go,o=ot(t*t*t,n),
-r=ot(o*o*t,n),s=Hc(e*r).pow_p_5_8,i=ot(e*o*s,n),a=ot(t*i*i,n),c=i,d=ot(i*si,n),u=a===e,h=a===ot(-e,n),p=a===ot(-e*si,n);
-return u&&(i=c),(h||p)&&(i=d),Vs(i,n)&&(i=ot(-i,n)),{isValid:u||h,value:i}}var Vo=ni(Dc,{uvRatio:qc}),ii=Vo.Fp;function Wc(e){
+r=ot(o*o*t,n),s=Hc(e*r).pow_p_5_8,i=ot(e*o*s,n),a=ot(t*i*i,n),c=i,d=ot(i*si,n),l=a===e,h=a===ot(-e,n),p=a===ot(-e*si,n);
+return l&&(i=c),(h||p)&&(i=d),Vs(i,n)&&(i=ot(-i,n)),{isValid:l||h,value:i}}var Vo=ni(Dc,{uvRatio:qc}),ii=Vo.Fp;function Wc(e){
 let{y:t}=e;return ii.toBytes(ii.div(Wo+t,Wo-t))}function Gc(e){let t=Vo.Fp.BYTES;return ct(e,t),ai(ro(e.subarray(0,t))).
 slice(0,t)}function Vc(e){return oi(Vo,ro,Object.assign({adjustScalarBytes:ai,toMontgomery:Wc,toMontgomerySecret:Gc,zip215:!0},e))}
 var Yo=Vc({});It();oe();oe();var ci="suiprivkey",di="qpzry9x8gf2tvdw0s3jn54khce6mua7l",Yc=[996825010,642813549,513874426,1027748829,705979059],zc=6;
-function li(e){let t=e.trim(),n=/^[A-Za-z0-9+/]{44}$/.test(t)?Uint8Array.fromBase64(t):Zc(t.toLowerCase());if(n[0]!==Mt)
+function ui(e){let t=e.trim(),n=/^[A-Za-z0-9+/]{44}$/.test(t)?Uint8Array.fromBase64(t):Zc(t.toLowerCase());if(n[0]!==Mt)
 throw new TypeError("Invalid key: the ledger accepts only Ed25519 keys.");return n.subarray(1)}function Zc(e){let t=new RegExp(
 `^${ci}1([${di}]{59})$`).exec(e)?.[1];if(t===void 0)throw new TypeError("Invalid key: expected suiprivkey1\u2026, or the base\
 64 form of a zero byte and 32 bytes.");let n=Array.from(t,s=>di.indexOf(s)),o=Array.from(ci,s=>s.charCodeAt(0));if(Xc([...o.
@@ -736,15 +736,15 @@ map(s=>s>>5),0,...o.map(s=>s&31),...n])!==1)throw new TypeError("Invalid key: it
 po.");let r=n.slice(0,-zc).reduce((s,i)=>s+i.toString(2).padStart(5,"0"),"");return Uint8Array.from(r.match(/.{8}/g)??[],
 s=>Number.parseInt(s,2))}function Xc(e){return e.reduce((t,n)=>Yc.reduce((o,r,s)=>t>>25+s&1?o^r:o,(t&33554431)<<5^n),1)}var zo=32,Ie=class e{address;#t;#n;constructor(t){this.#t=Uint8Array.from(t),this.#n=Yo.getPublicKey(this.#t),this.address=
 ne(this)}static generate(){return new e(ar(zo))}static fromSeed(t){if(t.length!==zo)throw new RangeError(`A seed has ${zo}\
- bytes, not ${t.length}.`);return new e(t)}static parse(t){return new e(li(t))}export(){return Rt([Uint8Array.of(Mt),this.#t]).
+ bytes, not ${t.length}.`);return new e(t)}static parse(t){return new e(ui(t))}export(){return Rt([Uint8Array.of(Mt),this.#t]).
 toBase64()}getKeyScheme(){return"ED25519"}getPublicKey(){return{toRawBytes:()=>this.#n.slice()}}sign(t){return Promise.resolve(
 Yo.sign(t,this.#t))}};Qt();var Kc=1024,fi="This is not a wallet's key file. Choose a file that this page or the command walrus generate-wallet has \
-saved.",ui="This is a server's key, with which its S3 or its gateway keeps other people's files. It does not belong in a\
+saved.",li="This is a server's key, with which its S3 or its gateway keeps other people's files. It does not belong in a\
  page.";function hi(){let e=Ie.generate(),t=URL.createObjectURL(new Blob([`${e.export()}
 `],{type:"application/octet-stream"}));return $("a",{href:t,download:"wallet.key"}).click(),URL.revokeObjectURL(t),e.address}
-async function pi(e,t,n){if(/^(buckets|gateway\.account)\.key$/.test(e.name))throw new tt(ui);if(/\.(protocol|network)\.key$/.
+async function pi(e,t,n){if(/^(buckets|gateway\.account)\.key$/.test(e.name))throw new tt(li);if(/\.(protocol|network)\.key$/.
 test(e.name))throw new tt("This is a storage node's key, which does not belong in a page.");if(e.size>Kc)throw new tt(fi);
-let o=Qc(await e.text());if(n.includes(o.address))throw new tt(ui);let r=(await Kt(t)).find(s=>s.account===o.address);if(r)
+let o=Qc(await e.text());if(n.includes(o.address))throw new tt(li);let r=(await Kt(t)).find(s=>s.account===o.address);if(r)
 throw new tt(`This key controls the storage node ${bt(r.name)}. Use it only with the command, not in a page.`);return o}
 function Qc(e){try{return Ie.parse(e)}catch(t){throw t instanceof TypeError?new tt(fi,{cause:t}):t}}Ot();Xt();Io();var Zo="walrus-wallet-unanswered:",Jc=500,td=3e4,ed=I({bytes:z,done:z,isVote:it,height:M(V)});function mi(e,t,n,{header:o,
 height:r},s){let i=Zo+t.digest.toHex(),a=JSON.stringify({bytes:t.bytes.toBase64(),done:n.done,isVote:n.isVote??!1,height:r});
@@ -763,28 +763,28 @@ t.detail.state==="hide",this.#s()})}show(t,n){this.#n=t,this.#e=n,this.#t.replac
 "${n}"]) { display: none !important; }`),this.#s()}#s(){!this.#o||!document.querySelector(".wallet-notice")||this.#n?.invokeMethodAsync(
 "ShowAccount",this.#e??null)}};Xt();Qt();At();Ro();async function gi(e,t,n){let{networkId:o,epoch:r,fees:s,head:i}=await re(e,void 0),a=await se(e,t,0,void 0);if(!a?.balance)
 throw new tt(`${jo} It needs some even for a transaction without a fee.`);let c={networkId:o,sender:t,nonce:a.nonce,expiryEpoch:r+
-1},{staked:d}=n.transaction,u=await wi(e,n,c);Ue(a.balance,d,s);let h=2n*(u.cost.other-d),p=h>gn?h:gn,m=xn({...c,maxFee:h>
-0n?p:void 0},s?.defaultMaxFee),{maxFee:w}=m,S=w===void 0?u:await wi(e,n,m),g=S.cost.storage+S.cost.write,j=[...g>0n?[["S\
+1},{staked:d}=n.transaction,l=await wi(e,n,c);Ue(a.balance,d,s);let h=2n*(l.cost.other-d),p=h>gn?h:gn,m=xn({...c,maxFee:h>
+0n?p:void 0},s?.defaultMaxFee),{maxFee:w}=m,S=w===void 0?l:await wi(e,n,m),g=S.cost.storage+S.cost.write,j=[...g>0n?[["S\
 torage, at today's price",at(g)]]:[],["Fee",w===void 0?"none":`${at(S.cost.other-d)}, and at most ${at(w)}`]];return{header:m,
 height:i.height??0,effect:n.describe(S),costs:j}}async function wi(e,t,n){let o=await e.retries(void 0).run(()=>nn(e,"si\
 mulate",t.transaction.toBytes(n)));if(o.reason!==void 0)throw new tt(ae(o.reason,t.isVote??!1));return o}var Ko="The gateway has not answered yet. This page keeps sending the same transaction, which cannot be applied twice.",
 rd="An earlier transaction has not been answered yet. Wait for its outcome at the top of the page.",Un=class{#t;#n=new Ln;#e;#o;#s;#r=!1;constructor(t){
-this.#t=t,Is(()=>this.#p())}async attach(t,n){if(this.#e={panel:t,page:n},this.#l(),this.#r)return;let o=await this.#d(()=>Xo(
+this.#t=t,Is(()=>this.#p())}async attach(t,n){if(this.#e={panel:t,page:n},this.#u(),this.#r)return;let o=await this.#d(()=>Xo(
 this.#t,()=>this.#i(Ko))).catch(Tn);o!==void 0&&this.#i(o)}async act(t,n,o){let r=this.#o;if(!r||document.querySelector(
 "dialog.wallet"))return;let s=new Bn,i=this.#r?Mn(rd):await this.#a(t,o,r.account,r.fileName,s).catch(a=>Mn(Tn(a)));i&&(s.
 showOutcome(i),i.isDone&&n.reset())}async#a(t,n,o,r,s){let i=this.#t,a=()=>{s.showProgress(Ko),this.#i(Ko)},c=await this.#d(
-()=>this.#c(a));if(c)return c;let d=await Es(t,{gateway:i,owner:o.address,fields:n}),u=await gi(i,o.address,d),h=Bs(u.header,
-d),p=["walrus",...d.command,"--wallet",r,"--url",i.url.href.replace(/\/$/,"")];if(await s.ask(d.title,u,p.map(ms).join("\
+()=>this.#c(a));if(c)return c;let d=await Es(t,{gateway:i,owner:o.address,fields:n}),l=await gi(i,o.address,d),h=Bs(l.header,
+d),p=["walrus",...d.command,"--wallet",r,"--url",i.url.href.replace(/\/$/,"")];if(await s.ask(d.title,l,p.map(ms).join("\
  ")))return this.#d(async()=>{let m=await this.#c(a);if(m)return m;if(h())return Mn("This was sent already, from another\
- tab. It was not sent again.");s.showProgress("Sending the transaction.");let w=await mi(i,await d.transaction.sign(u.header,
-o),d,u,a);return this.#i(w.text),w})}async#c(t){let n=await Xo(this.#t,t);if(n!==void 0)return this.#i(n),Mn(`Nothing ne\
+ tab. It was not sent again.");s.showProgress("Sending the transaction.");let w=await mi(i,await d.transaction.sign(l.header,
+o),d,l,a);return this.#i(w.text),w})}async#c(t){let n=await Xo(this.#t,t);if(n!==void 0)return this.#i(n),Mn(`Nothing ne\
 w was sent, because an earlier transaction has been answered only now. ${n}`)}async#d(t){this.#r=!0;try{return await t()}finally{
-this.#r=!1}}#u(){this.#s=hi(),this.#i("Your browser downloads the new key as wallet.key. Open that file to see its addre\
+this.#r=!1}}#l(){this.#s=hi(),this.#i("Your browser downloads the new key as wallet.key. Open that file to see its addre\
 ss. Keep a copy: whoever has the file has the WAL, and nobody can replace it.")}async#f(t){try{this.#o={account:await pi(
 t,this.#t,this.#e?.panel.serverAccounts??[]),fileName:t.name}}catch(o){this.#i(Tn(o));return}let n=this.#s!==void 0&&this.#s!==
 this.#o.account.address;this.#s=void 0,this.#i(n?"The wallet is open. This is another key than the one that you have jus\
-t created.":"The wallet is open."),this.#l()}#h(){this.#o=void 0,this.#i("The wallet is closed."),this.#l()}#l(){if(!this.#e)
-return;let{panel:t,page:n}=this.#e,o=this.#o?.account.address;o===void 0?t.showClosed(r=>{this.#f(r)},()=>this.#u()):t.showOpen(
+t created.":"The wallet is open."),this.#u()}#h(){this.#o=void 0,this.#i("The wallet is closed."),this.#u()}#u(){if(!this.#e)
+return;let{panel:t,page:n}=this.#e,o=this.#o?.account.address;o===void 0?t.showClosed(r=>{this.#f(r)},()=>this.#l()):t.showOpen(
 o,()=>this.#h()),this.#n.show(n,o),this.#p()}#p(){vs(this.#o&&this.#e?Rn(this.#e.panel.networkId,this.#o.account.address):
 [])}#i(t){this.#e?.panel.say(t)}};function Mn(e){return{isDone:!1,text:e}}var sd=3e4,xi;function Jh(e,t,n,o){let r=new Le(e),s=id(o);if(s!==void 0){r.showObstacle(s);return}xi??=ad(n),xi.attach(
 r,t)}function id(e){if(!isSecureContext)return"This page has no wallet, because it was not loaded over HTTPS or from thi\
@@ -792,7 +792,7 @@ s computer. Anybody on the way could change it and take your key. Use HTTPS, or 
 return"This page has no wallet, because this browser is too old. Use Chrome 140, Firefox 133, Safari 18.2 or a later one\
 .";if(e.some(t=>URL.canParse(t)&&new URL(t).origin===location.origin))return"This page has no wallet, because stored web\
  pages are served from the same host and port, and could take your key. Use the walrus command, or ask the operator to g\
-ive the dashboard an address of its own."}function ad(e){let t=new Un(new Yt(e,{maxAttempts:2,timeout:sd}));return lr(),
+ive the dashboard an address of its own."}function ad(e){let t=new Un(new Yt(e,{maxAttempts:2,timeout:sd}));return ur(),
 document.addEventListener("submit",n=>{let o=n.target;if(!(o instanceof HTMLFormElement)||o.dataset.wallet===void 0)return;
 n.preventDefault();let r=new Map([...new FormData(o,n.submitter)].map(([s,i])=>[s,String(i)]));t.act(o.dataset.wallet,o,
 r)}),t}export{Jh as attach};

@@ -336,7 +336,8 @@ internal sealed class ServerProcess : IAsyncDisposable
             return;
         await new SnapshotFolders(data.Root).RollBackAsync(_journal, cancellationToken);
         await Console.Error.WriteLineAsync(
-            $"Nobody keeps the blocks that this process needs next, so it continues from the signed snapshot of block {first.Height}.");
+            $"Nobody keeps the blocks that this process needs next, so it continues from the signed snapshot of block {first.Height}.",
+            cancellationToken);
     }
 
     private ConsensusDependencies PlanConsensus() => new()

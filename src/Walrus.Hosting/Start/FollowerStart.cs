@@ -61,7 +61,8 @@ internal sealed class FollowerStart : IDisposable
                 {
                     await Console.Error.WriteLineAsync(
                         "The shared journal must continue from a snapshot, and this process waits for the one that writes it. If that one "
-                        + "is not starting too, stop all processes and start them again.");
+                        + "is not starting too, stop all processes and start them again.",
+                        cancellationToken);
                 }
 
                 await Task.Delay(Pause, time, cancellationToken);

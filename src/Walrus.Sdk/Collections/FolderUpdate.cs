@@ -1,4 +1,5 @@
 using Walrus.Client.Collections;
+using Walrus.Core.Files;
 
 namespace Walrus.Sdk;
 
@@ -96,7 +97,7 @@ internal sealed class FolderUpdate(ManifestRoot root, ChunkSource source, Downlo
         Parallel.ForEachAsync(files, cancellationToken, (file, _) =>
         {
             using FileStream part = new(folder.PartOf(file.Path), FileMode.Open, FileAccess.Write);
-            part.Flush(flushToDisk: true);
+            DurableFile.Sync(part);
             return ValueTask.CompletedTask;
         });
 

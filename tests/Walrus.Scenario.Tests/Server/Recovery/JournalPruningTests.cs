@@ -6,7 +6,6 @@ using Walrus.Core.Bcs;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
-using Walrus.Network.Support.Server;
 using Walrus.Runtime.Operations.History;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication;

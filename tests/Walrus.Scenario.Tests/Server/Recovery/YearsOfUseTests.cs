@@ -147,7 +147,7 @@ public sealed class YearsOfUseTests(ITestOutputHelper output) : IAsyncDisposable
         string course = $"{name} took {string.Join(' ', sizes.Select(static size => size / 1000))} KB.";
         output.WriteLine(course);
         Assert.True(sizes[0] - sizes.Min() <= 3 * Limit, $"The pruning had not begun. {course}");
-        Assert.True(sizes[half..].Max() - sizes[..half].Max() <= Limit + half * BytesPerEpoch, course);
+        Assert.True(sizes.Skip(half).Max() - sizes.Take(half).Max() <= Limit + half * BytesPerEpoch, course);
     }
 
     private async Task RecoverFromDisksAsync()
