@@ -280,6 +280,9 @@ public sealed record PublishOptions
 
     /// <summary>The collection that a site shows now, if the new version is to replace it.</summary>
     internal BlobId? Replaces { get; init; }
+
+    /// <summary>Whether the caller knows, apart from the state file, that the folder has held a private collection.</summary>
+    internal bool IsOfPrivateFolder { get; init; }
 }
 
 /// <summary>The result of publishing.</summary>

@@ -54,6 +54,8 @@ internal sealed class DownloadCommand(CommandConsole console)
             Progress = line,
         };
         string folder = parsed.GetValue(_folder)!;
+        if (collection.IsPrivate)
+            new FolderRecords(folder, console).MarkPrivate();
         DownloadedCollection saved = await collection.DownloadAsync(folder, options, new LimitedWarnings(console).Add, cancellationToken);
 
         FieldReport text = new FieldReport()

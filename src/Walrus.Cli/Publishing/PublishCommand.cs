@@ -1,10 +1,8 @@
 using System.CommandLine;
-using System.Text;
 using Walrus.Cli.Blobs;
 using Walrus.Cli.Options;
 using Walrus.Cli.Output;
 using Walrus.Cli.Storing;
-using Walrus.Client.Collections;
 using Walrus.Client.Ledger;
 using Walrus.Client.Storing;
 using Walrus.Client.Text;
@@ -130,6 +128,17 @@ internal sealed class PublishCommand(CommandConsole console)
             .AddObject("shortened", shortening?.ToJson())
             .WriteJson);
 
+    /// <summary>A folder counts as private from the start of a private run to the end of a public one.</summary>
+    private static async Task<PublishedCollection> RunAsync(Publication plan, FolderRecords records, CancellationToken cancellationToken)
+    {
+        if (plan.IsPrivate)
+            records.MarkPrivate();
+        PublishedCollection published = await plan.RunAsync(cancellationToken);
+        if (!plan.IsPrivate)
+            records.MarkPublic();
+        return published;
+    }
+
     /// <summary>Whether the user has said how long a site with this lifespan should last. Epochs say nothing about a kept site.</summary>
     private bool MayShorten(Lifespan? life, ParseResult parsed) =>
         _keep.MayShorten(parsed) || (_lifetime.IsGiven(parsed) && life is not { IsKept: true });
@@ -166,6 +175,7 @@ internal sealed class PublishCommand(CommandConsole console)
         Lifespan? life = site is null ? null : await session.Walrus.Collections.Lifespans.FindAsync(site.CollectionId, cancellationToken);
 
         string? usualName = _key.IsGiven(parsed.CommandResult) ? null : (site is null ? siteName : site.Name) ?? scan.Name;
+        FolderRecords records = new(scan.Root, console);
         using TransferLine uploading = new(console, "Publishing");
         PublishOptions options = new()
         {
@@ -178,7 +188,8 @@ internal sealed class PublishCommand(CommandConsole console)
             KeepUntil = await _keep.FindEndAsync(session, site, parsed, cancellationToken),
             Previous = parsed.GetValue(_previous) is { } previous ? BlobId.Parse(previous) : site?.CollectionId,
             Replaces = site?.CollectionId,
-            StateFile = parsed.GetValue(_state) ?? FindStateFile(scan, network, session.Account),
+            StateFile = parsed.GetValue(_state) ?? records.FindStateFile(network, session.Account),
+            IsOfPrivateFolder = records.IsPrivate,
             Progress = uploading,
         };
         Publication plan = await PlanAsync(session.Walrus, scan, options, cancellationToken);
@@ -193,7 +204,7 @@ internal sealed class PublishCommand(CommandConsole console)
         // Updating a site requires WAL, so check the balance before the upload.
         if (siteName is not null)
             await session.Walrus.Account.RequireBalanceAsync(1, cancellationToken);
-        PublishedCollection published = await plan.RunAsync(cancellationToken);
+        PublishedCollection published = await RunAsync(plan, records, cancellationToken);
         uploading.Finish();
 
         WalrusSiteClient sites = session.Walrus.Sites;
@@ -213,28 +224,6 @@ internal sealed class PublishCommand(CommandConsole console)
         Uri? gatewayUrl = isPrivate ? null : new(session.Gateway.Http.BaseAddress!, $"/v1/collections/{published.Id}/");
         FieldReport json = ToJson(published, url, site, gatewayUrl).AddObject("shortened", shortened);
         return new Report(Describe(published, url, site, gatewayUrl).WriteText, json.WriteJson);
-    }
-
-    /// <summary>
-    /// Returns the default state file. It is outside the published folder, which may be read-only or replaced by each build.
-    /// </summary>
-    private string? FindStateFile(FolderScan scan, NetworkDetails network, WalrusAccount? account)
-    {
-        string data =
-            Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
-        string name = Chunk.HashOf(Encoding.UTF8.GetBytes($"{network.Info.NetworkId}/{account?.Address}/{scan.Root}")).ToString();
-        try
-        {
-            string folder = Path.Combine(data.Length > 0 ? data : Path.GetTempPath(), "walrus", "publish");
-            Directory.CreateDirectory(folder);
-            File.AppendAllText(Path.Combine(folder, name), "");
-            return Path.Combine(folder, name);
-        }
-        catch (Exception ex) when (ex is IOException or UnauthorizedAccessException)
-        {
-            console.Error.WriteLine($"Warning: without {_state.Name}, the next run sends everything again: {ex.Message.Visible()}");
-            return null;
-        }
     }
 }
 

@@ -65,7 +65,7 @@ internal sealed class FolderScan
     }
 
     /// <summary>Resolves the links in every segment of an absolute path.</summary>
-    private static string Resolve(string path, int links = 0)
+    public static string Resolve(string path, int links = 0)
     {
         const int MaxLinks = 40;
         string resolved = Path.GetPathRoot(path)!;

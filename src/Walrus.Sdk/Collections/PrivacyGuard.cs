@@ -18,9 +18,14 @@ internal static class PrivacyGuard
         foreach (BlobId id in earlier.Except([state.Collection]).OfType<BlobId>())
         {
             if (await IsPrivateAsync(parts, id, cancellationToken).ConfigureAwait(false))
-                throw Refuse(WalrusError.Refused, $"The earlier version {id} is private.");
+                throw RefuseAfter(id);
         }
+
+        if (options.IsOfPrivateFolder)
+            throw Refuse(WalrusError.Refused, "This folder was published or downloaded as a private collection.");
     }
+
+    public static WalrusException RefuseAfter(BlobId earlier) => Refuse(WalrusError.Refused, $"The earlier version {earlier} is private.");
 
     private static async Task<bool> IsPrivateAsync(ClientDependencies parts, BlobId id, CancellationToken cancellationToken)
     {

@@ -205,6 +205,9 @@ internal sealed class Publication
         {
             ChunkSource source = new(_parts);
             Manifest earlier = await source.OpenAsync(previous, cancellationToken).ConfigureAwait(false);
+            // A gateway that was behind may have told the guard that there is no such version.
+            if (earlier.Root.IsPrivate && !IsPrivate && !_options.Public)
+                throw PrivacyGuard.RefuseAfter(previous);
             HashSet<BlobId> usable = await SelectPacksAsync(earlier.Root, cancellationToken).ConfigureAwait(false);
             knowsEncoding = true;
             if (earlier.IsLocked || earlier.Root.IsPrivate != IsPrivate)
@@ -218,7 +221,7 @@ internal sealed class Publication
             string advice = "The previous version's encoding is unknown. Try again, or specify the encoding.";
             throw new WalrusException(ex.Error, $"{advice} {ex.Message}", ex);
         }
-        catch (Exception ex) when (ex is WalrusException or InvalidManifestException)
+        catch (Exception ex) when (ex is WalrusException { InnerException: not PrivateCollectionException } or InvalidManifestException)
         {
             warn($"Everything counts as new, because the previous version is not used. {ex.Message}");
         }

@@ -62,15 +62,44 @@ public sealed partial class PublishTests
         Write("a", Bytes(101));
         string[] fresh = ["--state", _folder.Of("fresh")];
 
-        string[][] ways =
-            [[], ["--previous", id, .. fresh], ["--site", "data", .. fresh], ["--site", "data", "--previous", open, .. fresh]];
-        foreach (string[] way in ways)
-            (await RunPublishAsync(way)).AssertFails(1, "private", "Nothing was stored", "--public");
+        (await RunPublishAsync()).AssertFails(1, "last published as a private collection", "Nothing was stored", "--public");
+        foreach (string[] way in (string[][])[["--previous", id], ["--site", "data"], ["--site", "data", "--previous", open]])
+            (await RunPublishAsync([.. way, .. fresh])).AssertFails(1, $"version {id} is private", "Nothing was stored", "--public");
         (await RunPublishAsync(["--public", .. KeyOption()])).AssertFails(2, "Use either");
         Assert.Equal(2, (await RunAsync("collection", "list", "--json")).Json().GetArrayLength());
 
         Assert.False((await PublishAsync("--public")).GetProperty("private").GetBoolean());
         Assert.Equal(0, Number(await PublishAsync(), "uploadedBytes"));
+    }
+
+    [Fact]
+    public async Task A_folder_that_was_published_or_downloaded_with_a_key_is_private_for_every_account_and_state_file()
+    {
+        Write("a", Bytes(100));
+        string id = Text(await PublishAsync(KeyOption()), "collectionId");
+        (await live.RunAsync(["download", id, Copy, .. KeyOption()])).AssertDone();
+
+        foreach (string folder in (string[])[Site, Copy])
+        {
+            string[] publish = ["publish", folder, "--state", $"{folder}.state"];
+            (await live.RunAsync(publish)).AssertFails(1, "published or downloaded as a private collection", "--public");
+            Assert.Equal(0, (await live.RunAsync([.. publish, "--public"])).ExitCode);
+            Assert.Equal(0, (await live.RunAsync(publish)).ExitCode);
+        }
+    }
+
+    [Fact]
+    public async Task Publishing_without_a_key_is_refused_if_the_gateway_finds_the_private_version_only_later()
+    {
+        WalrusNetwork network = await live.GetAsync();
+        using WalrusClient owner = network.CreateClient(new() { Encryption = EncryptionKey.Generate() });
+        BlobId id = (await owner.Collections.PublishAsync([CollectionFile.FromBytes("a", Bytes(100))])).Id;
+        Write("a", Bytes(100));
+        using Laggard behind = new(await live.CreateHandlerAsync(), id);
+
+        CliRun run = await Task.Run(() => CliRun.Of(behind, "publish", Site, "--previous", $"{id}", "--state", _folder.Of("state")));
+
+        run.AssertFails(1, $"version {id} is private");
     }
 
     [Fact]
@@ -140,4 +169,17 @@ public sealed partial class PublishTests
 
     private string[] KeyOption(int number = 1) =>
         ["--encryption-key-file", _folder.Write($"{number}.key", Encoding.ASCII.GetBytes($"{number:x64}"))];
+
+    /// <summary>A gateway that does not know a blob at the first request for it.</summary>
+    private sealed class Laggard(HttpMessageHandler gateway, BlobId late) : DelegatingHandler(gateway)
+    {
+        private int _requests;
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.RequestUri!.AbsolutePath == $"/v1/blobs/{late}" && Interlocked.Increment(ref _requests) == 1)
+                request.RequestUri = new Uri(request.RequestUri, $"/v1/blobs/{new BlobId(default(Bytes32))}");
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
 }
