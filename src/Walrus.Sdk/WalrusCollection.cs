@@ -148,7 +148,7 @@ public sealed class DownloadOptions
 
     /// <summary>
     /// With <see cref="Update"/>, deletes the selected files that the collection does not have. It spares secret keys, and what publishing
-    /// always leaves out, such as <c>.git</c>.
+    /// leaves out, such as <c>.git</c> and the paths in the folder's <c>.walrusignore</c>. An empty collection is refused.
     /// </summary>
     public bool Delete { get; init; }
 

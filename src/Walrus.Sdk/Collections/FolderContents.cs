@@ -10,11 +10,12 @@ internal sealed class FolderContents
     private static readonly EnumerationOptions Everything = new() { RecurseSubdirectories = true, AttributesToSkip = 0 };
 
     private readonly DownloadFolder _folder;
+    private readonly FileSelection _selection;
     private readonly Dictionary<string, FileInfo> _entries;
 
     public FolderContents(DownloadFolder folder, IEnumerable<ManifestFile> wanted, FileSelection selection)
     {
-        _folder = folder;
+        (_folder, _selection) = (folder, selection);
         FileSystemEnumerable<string> paths = new(folder.Root, static (ref FileSystemEntry entry) => entry.ToFullPath(), Everything)
         {
             ShouldIncludePredicate = static (ref FileSystemEntry entry) => !entry.IsDirectory || DownloadFolder.IsLink(entry.ToFullPath()),
@@ -41,17 +42,13 @@ internal sealed class FolderContents
     /// <summary>Returns the file at a path, or null if there is none or it is a link.</summary>
     public FileInfo? FindFile(string path) => _entries.GetValueOrDefault(path) is { Exists: true, LinkTarget: null } file ? file : null;
 
-    /// <summary>
-    /// Whether an update may delete a path. It spares secret keys, above all that of the collection, whatever its file is called. A name
-    /// that is not valid UTF-8 cannot be deleted.
-    /// </summary>
-    public bool MayDelete(string path, CollectionKey? key)
+    /// <summary>Returns the other files that an update may delete. It spares ignored files, because no version has a copy.</summary>
+    public string[] FindDeletable(ManifestRoot root)
     {
-        if (FindFile(path) is not { Length: > 0 } file)
-            return Path.Exists(_folder.PathOf(path));
-        bool isOwnKey = key is not null && file.Length <= EncryptionKeyFile.MaxBytes
-            && EncryptionKeyFile.Parse(File.ReadAllBytes(file.FullName)) is { } found && key.IsDerivedFrom(found);
-        return !isOwnKey && !SecretContent.IsSecret(new CollectionFile(path, file.OpenRead));
+        if (root.FileCount == 0 && Others is not [])
+            throw new FolderException("The collection is empty, so every file would be deleted.", "Nothing was changed. Check the id.");
+        Predicate<string> isIgnored = FolderScan.ReadIgnored(_folder.Root);
+        return Array.FindAll(Others, path => !isIgnored(path) && !_selection.MayBeMeantAsExcluded(path) && MayDelete(path, root.Key));
     }
 
     /// <summary>Checks that no link, file or folder is in the way of the files to write, once the given paths are deleted.</summary>
@@ -90,6 +87,19 @@ internal sealed class FolderContents
     private static bool IsPart(string path) =>
         path.StartsWith(DownloadFolder.PartPrefix, StringComparison.Ordinal) && !path.Contains('/', StringComparison.Ordinal);
 
+    /// <summary>
+    /// Whether an update may delete a path. It spares secret keys, above all that of the collection, whatever its file is called. A name
+    /// that is not valid UTF-8 cannot be deleted.
+    /// </summary>
+    private bool MayDelete(string path, CollectionKey? key)
+    {
+        if (FindFile(path) is not { Length: > 0 } file)
+            return Path.Exists(_folder.PathOf(path));
+        bool isOwnKey = key is not null && file.Length <= EncryptionKeyFile.MaxBytes
+            && EncryptionKeyFile.Parse(File.ReadAllBytes(file.FullName)) is { } found && key.IsDerivedFrom(found);
+        return !isOwnKey && !SecretContent.IsSecret(new CollectionFile(path, file.OpenRead));
+    }
+
     private FolderException InTheWay(string path, string how) =>
-        new($"'{_folder.PathOf(path)}' {how}.", "Nothing was changed. Remove it, or pass --delete.");
+        new($"'{_folder.PathOf(path)}' {how}.", "Nothing was changed. Remove it, or pass --delete if it is not excluded or ignored.");
 }

@@ -23,8 +23,12 @@ internal sealed class FolderScan
     private readonly SiteResources _site;
     private readonly bool _followsLinks;
 
-    private FolderScan(string root, IgnoreRules rules, bool followsLinks) =>
-        (_root, _rules, _site, _followsLinks) = (root, rules, new SiteResources(root), followsLinks);
+    private FolderScan(string root, IEnumerable<string> ignored, bool followsLinks)
+    {
+        string[] own = IgnoreFile.Read(root)?.Split('\r', '\n') ?? [];
+        _rules = new IgnoreRules([.. Defaults, .. own, .. ignored]);
+        (_root, _site, _followsLinks) = (root, new SiteResources(root), followsLinks);
+    }
 
     public List<CollectionFile> Files { get; } = [];
 
@@ -45,8 +49,7 @@ internal sealed class FolderScan
             throw new FolderException($"There is no folder '{folder}'.", "Check the path. `walrus store` stores single files.");
 
         string root = Resolve(Path.GetFullPath(folder));
-        string[] own = IgnoreFile.Read(root)?.Split('\r', '\n') ?? [];
-        FolderScan scan = new(root, new IgnoreRules([.. Defaults, .. own, .. ignored]), followsLinks);
+        FolderScan scan = new(root, ignored, followsLinks);
         scan.Add(root, prefix: "", open: []);
         return scan;
     }
@@ -54,6 +57,15 @@ internal sealed class FolderScan
     /// <summary>Whether publishing leaves a file out even without ignore rules.</summary>
     public static bool LeavesOutByDefault(string path) => DefaultRules.Ignores(path, isFolder: false)
         || FolderContents.FoldersOf(path).Any(static folder => DefaultRules.Ignores(folder, isFolder: true));
+
+    /// <summary>Reads a folder's ignore rules, and returns a test of whether publishing leaves out the file or link at a path.</summary>
+    /// <exception cref="IOException">The rules cannot be read.</exception>
+    public static Predicate<string> ReadIgnored(string root)
+    {
+        FolderScan scan = new(root, ignored: [], followsLinks: false);
+        return path => scan.Ignores(path, isFolder: Directory.Exists(Path.Join(root, path)))
+            || FolderContents.FoldersOf(path).Any(folder => scan.Ignores(folder, isFolder: true));
+    }
 
     /// <summary>Returns a file that the ignore rules exclude, or null if the folder has none at this path.</summary>
     public CollectionFile? FindLeftOut(string path)
@@ -94,6 +106,8 @@ internal sealed class FolderScan
             ? new MemoryStream([])
             : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
+    private bool Ignores(string path, bool isFolder) => _rules.Ignores(path, isFolder) || _site.Ignores(path, isFolder);
+
     /// <summary>Adds a folder recursively. <paramref name="open"/> holds its ancestors, to detect cycles.</summary>
     private void Add(string folder, string prefix, HashSet<string> open)
     {
@@ -103,7 +117,7 @@ internal sealed class FolderScan
         foreach (FileSystemInfo entry in new DirectoryInfo(folder).EnumerateFileSystemInfos("*", Everything))
         {
             string path = prefix + entry.Name;
-            if (_rules.Ignores(path, isFolder: entry is DirectoryInfo) || _site.Ignores(path, isFolder: entry is DirectoryInfo))
+            if (Ignores(path, isFolder: entry is DirectoryInfo))
             {
                 LeftOut.Add(entry is DirectoryInfo ? $"{path}/" : path);
                 continue;

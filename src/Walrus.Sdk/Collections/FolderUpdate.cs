@@ -16,7 +16,7 @@ internal sealed class FolderUpdate(ManifestRoot root, ChunkSource source, Downlo
     {
         Array.ForEach(wanted, file => folder.RequireValid(file.Path));
         FolderContents contents = new(folder, wanted, selection);
-        string[] deleted = deletes ? Array.FindAll(contents.Others, path => contents.MayDelete(path, root.Key)) : [];
+        string[] deleted = deletes ? contents.FindDeletable(root) : [];
         ManifestFile[] changed =
             await FindMissingAsync(wanted, file => contents.FindFile(file.Path)?.FullName, cancellationToken).ConfigureAwait(false);
         contents.RequireNoneInTheWay(changed, deleted);

@@ -94,6 +94,44 @@ public sealed partial class PublishTests
         AssertCopyHasTheSite();
     }
 
+    [Fact]
+    public async Task Delete_spares_ignored_files_and_those_that_an_excluded_glob_may_have_meant()
+    {
+        Write("a", Bytes(10));
+        string id = Text(await PublishAsync(), "collectionId");
+        string[] spared = ["Saves/1", "deep/1.sav", "deep/logs/x/y", "notes.md", "raw/deep/take", "slot1.dat", "user7.cfg"];
+        Array.ForEach([.. spared, "deep/old.pak", "savestate"], path => WriteCopy(path, [9]));
+        WriteCopy(".walrusignore", "raw/"u8.ToArray());
+        string[] globs = ["saves/**", "*.sav", "./logs/", "*.{md,txt}", "slot?.dat", "user[0-9].cfg"];
+
+        JsonElement updated = await UpdateAsync(id, ["--delete", .. globs.SelectMany(static glob => (string[])["--exclude", glob])]);
+
+        Assert.Equal(["deep/old.pak", "savestate"], Texts(updated, "deletedFiles"));
+        Assert.Equal(spared, Texts(updated, "otherFiles"));
+    }
+
+    [Fact, LinuxOnly]
+    public async Task Delete_spares_a_link_to_an_excluded_folder()
+    {
+        Write("a", Bytes(10));
+        string id = Text(await PublishAsync(), "collectionId");
+        WriteCopy("old", [1]);
+        Directory.CreateSymbolicLink(Path.Join(Copy, "saves"), Site);
+
+        Assert.Equal(["old"], Texts(await UpdateAsync(id, "--delete", "--exclude", "saves/**"), "deletedFiles"));
+    }
+
+    [Fact]
+    public async Task Delete_is_refused_for_an_empty_collection()
+    {
+        BlobId id = (await (await live.GetAsync()).Walrus.StoreAsync(new ManifestRoot(0, 0, [], []).ToBytes())).BlobId;
+        WriteCopy("a", [1]);
+
+        (await live.RunAsync("download", $"{id}", Copy, "--update", "--delete")).AssertFails(1, "The collection is empty");
+
+        Assert.Equal(["a"], FilesIn(Copy));
+    }
+
     [Fact, LinuxOnly]
     [System.Runtime.Versioning.SupportedOSPlatform("linux")]
     public async Task An_update_keeps_permissions_and_never_follows_a_link()
