@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics.CodeAnalysis;
 using Walrus.Cli.Blobs;
 using Walrus.Cli.Network;
 using Walrus.Cli.Options;
@@ -7,6 +8,7 @@ using Walrus.Cli.Tokens;
 using Walrus.Cli.Verification;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
+using Walrus.Core.Identifiers;
 using Walrus.Sdk;
 
 namespace Walrus.Cli.Publishing;
@@ -26,6 +28,19 @@ internal enum AccountUse
 /// <summary>A client for the duration of one command.</summary>
 internal sealed record ClientSession(WalrusClient Walrus, Gateway Gateway, WalrusAccount? Account)
 {
+    public bool HasKey { get; init; }
+
+    /// <summary>Refuses a public collection if a key was given. Anyone can publish one, and have it taken for the key holder's.</summary>
+    [return: NotNullIfNotNull(nameof(collection))]
+    public WalrusCollection? RequirePrivateIfKeyed(WalrusCollection? collection) => HasKey && collection is { IsPrivate: false }
+        ? throw new CommandFailedException(
+            $"Collection {collection.Id} is public, so it was not published with this key.",
+            $"Check the id, or leave out {EncryptionOption.Name}.")
+        : collection;
+
+    public async Task<WalrusCollection> OpenCollectionAsync(BlobId id, CancellationToken cancellationToken) =>
+        RequirePrivateIfKeyed(await Walrus.Collections.OpenAsync(id, cancellationToken));
+
     public async Task<EpochCalendar> GetCalendarAsync(CancellationToken cancellationToken) =>
         EpochCalendar.Of(await Gateway.Ledger.GetDetailsAsync(cancellationToken));
 }
@@ -71,7 +86,8 @@ internal sealed class ClientOptions(AccountUse use)
         {
             using WalrusAccount? account = LoadAccount(parsed);
             using WalrusClient walrus = new(gateway.Uploads, OptionsOf(parsed, account, console));
-            return await work(new ClientSession(walrus, gateway, account), parsed, cancellationToken);
+            ClientSession session = new(walrus, gateway, account) { HasKey = Encryption?.IsGiven(parsed.CommandResult) is true };
+            return await work(session, parsed, cancellationToken);
         });
     }
 

@@ -83,6 +83,7 @@ internal static class CollectionCommand
         {
             (CollectionStatus status, WalrusCollection? collection) =
                 await session.Walrus.Collections.InspectAsync(IdOf(parsed, id), cancellationToken);
+            session.RequirePrivateIfKeyed(collection);
             (FieldReport text, FieldReport json) = DescribeStatus(console, IdOf(parsed, id), status);
             if (collection is not null)
             {
@@ -152,7 +153,7 @@ internal static class CollectionCommand
         ClientOptions client = new(AccountUse.Reads) { Encryption = Key() };
         return client.Runs(command, console, async (session, parsed, cancellationToken) =>
         {
-            WalrusCollection collection = await session.Walrus.Collections.OpenAsync(IdOf(parsed, id), cancellationToken);
+            WalrusCollection collection = await session.OpenCollectionAsync(IdOf(parsed, id), cancellationToken);
             return Rows(
                 await collection.ListAsync(cancellationToken).ToListAsync(cancellationToken),
                 ["SIZE", "TYPE", "PATH"],

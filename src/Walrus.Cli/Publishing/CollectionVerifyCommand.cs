@@ -69,6 +69,7 @@ internal sealed class CollectionVerifyCommand(CommandConsole console)
         WalrusCollectionClient collections = session.Walrus.Collections;
         (CollectionStatus status, WalrusCollection? found) = await collections.InspectAsync(id, cancellationToken);
         WalrusCollection collection = found ?? throw new CommandFailedException($"Blob {id} is not a collection.", "Check the id.");
+        session.RequirePrivateIfKeyed(collection);
         if (scan is not null)
             collections.RequireKey(collection);
 

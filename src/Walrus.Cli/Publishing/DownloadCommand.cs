@@ -43,7 +43,7 @@ internal sealed class DownloadCommand(CommandConsole console)
 
     private async Task<IReport> DownloadAsync(ClientSession session, ParseResult parsed, CancellationToken cancellationToken)
     {
-        WalrusCollection collection = await session.Walrus.Collections.OpenAsync(CollectionCommand.IdOf(parsed, _id), cancellationToken);
+        WalrusCollection collection = await session.OpenCollectionAsync(CollectionCommand.IdOf(parsed, _id), cancellationToken);
         using TransferLine line = new(console, "Downloading");
         DownloadOptions options = new()
         {

@@ -174,7 +174,7 @@ internal sealed class PublishCommand(CommandConsole console)
         WalrusSite? site = siteName is null ? null : await SiteCommand.FindAsync(session.Walrus, siteName, cancellationToken);
         Lifespan? life = site is null ? null : await session.Walrus.Collections.Lifespans.FindAsync(site.CollectionId, cancellationToken);
 
-        string? usualName = _key.IsGiven(parsed.CommandResult) ? null : (site is null ? siteName : site.Name) ?? scan.Name;
+        string? usualName = session.HasKey ? null : (site is null ? siteName : site.Name) ?? scan.Name;
         FolderRecords records = new(scan.Root, console);
         using TransferLine uploading = new(console, "Publishing");
         PublishOptions options = new()

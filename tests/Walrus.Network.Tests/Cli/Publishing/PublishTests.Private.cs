@@ -34,6 +34,19 @@ public sealed partial class PublishTests
     }
 
     [Fact]
+    public async Task A_public_collection_is_refused_if_a_key_is_given()
+    {
+        Write("a", Bytes(100));
+        string id = Text(await PublishAsync(), "collectionId");
+
+        string[][] commands =
+            [["download", id, Copy], ["collection", "verify", id, Site], ["collection", "status", id], ["collection", "files", id]];
+        foreach (string[] command in commands)
+            (await live.RunAsync([.. command, .. KeyOption()])).AssertFails(1, "is public", "leave out --encryption-key-file");
+        Assert.False(Directory.Exists(Copy));
+    }
+
+    [Fact]
     public async Task A_private_collection_is_listed_extended_kept_and_deleted_without_its_key()
     {
         Write("a", Bytes(100));
