@@ -6,7 +6,7 @@ namespace Walrus.Sdk;
 /// <summary>The folder that a collection is saved in. It maps a manifest's paths to files inside it, and never follows a link.</summary>
 internal sealed class DownloadFolder(string folder, Action<string>? warn)
 {
-    public const string PartPrefix = ".walrus-part-";
+    public const string PartPrefix = ".walrus-part-", LockName = ".walrus-lock";
 
     private readonly HashSet<string> _checkedFolders = [];
     private readonly PortablePaths? _portable = warn is null ? null : new();
@@ -39,8 +39,24 @@ internal sealed class DownloadFolder(string folder, Action<string>? warn)
             warn!(warning);
         if (OperatingSystem.IsWindows() && !PortablePaths.IsValidOnWindows(path))
             throw new FolderException($"'{path}' is not a valid path on Windows.", "Download the collection on another system.");
-        if (path.StartsWith(PartPrefix, StringComparison.OrdinalIgnoreCase))
+        if (path.StartsWith(PartPrefix, StringComparison.OrdinalIgnoreCase) || path.Equals(LockName, StringComparison.OrdinalIgnoreCase))
             throw new FolderException($"'{path}' has the name of a partial download.", "Read that file through the gateway.");
+    }
+
+    /// <summary>Keeps other updates out. They use the same parts, so one could rename a part that the other is writing.</summary>
+    public FileStream Lock()
+    {
+        string path = PathOf(LockName);
+        if (IsLink(path))
+            throw Taken(path, "is a link");
+        try
+        {
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+        }
+        catch (IOException ex)
+        {
+            throw new FolderException($"The folder cannot be locked: {ex.Message}", "If another update is running there, let it finish.");
+        }
     }
 
     /// <summary>Creates the folders of a valid path, and returns its full path. It rejects links.</summary>

@@ -27,7 +27,7 @@ internal sealed class FolderContents
         // What publishing leaves out, such as .git, cannot be expected in a collection, so it is not a leftover of another version.
         Others =
         [
-            .. _entries.Keys.Except(wanted.Select(static file => file.Path))
+            .. _entries.Keys.Except(wanted.Select(static file => file.Path).Append(DownloadFolder.LockName))
                 .Where(path => !IsPart(path) && selection.Contains(path) && !FolderScan.LeavesOutByDefault(path))
                 .Order(CollectionPath.Order),
         ];

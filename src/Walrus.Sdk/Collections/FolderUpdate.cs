@@ -15,7 +15,11 @@ internal sealed class FolderUpdate(ManifestRoot root, ChunkSource source, Downlo
         ManifestFile[] wanted, FileSelection selection, bool deletes, CancellationToken cancellationToken)
     {
         Array.ForEach(wanted, file => folder.RequireValid(file.Path));
+        using FileStream locked = folder.Lock();
         FolderContents contents = new(folder, wanted, selection);
+        // An earlier run may have given a part the permissions of a read-only file, and then failed to rename it.
+        foreach (FileInfo part in contents.Parts)
+            part.IsReadOnly = false;
         string[] deleted = deletes ? contents.FindDeletable(root) : [];
         ManifestFile[] changed =
             await FindMissingAsync(wanted, file => contents.FindFile(file.Path)?.FullName, cancellationToken).ConfigureAwait(false);

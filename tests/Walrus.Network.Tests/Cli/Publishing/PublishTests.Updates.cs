@@ -72,6 +72,41 @@ public sealed partial class PublishTests
     }
 
     [Fact]
+    public async Task A_read_only_part_of_an_earlier_run_is_written_again()
+    {
+        Write("a", Bytes(10));
+        string id = Text(await PublishAsync(), "collectionId"), part = $".walrus-part-{Chunk.HashOf("a"u8)}";
+        WriteCopy(part, [1]);
+        File.SetAttributes(Path.Join(Copy, part), FileAttributes.ReadOnly);
+
+        await UpdateAsync(id);
+
+        Assert.False(new FileInfo(Path.Join(Copy, "a")).IsReadOnly);
+        AssertCopyHasTheSite();
+    }
+
+    [Fact]
+    public async Task A_second_update_is_refused_while_one_runs_in_the_folder()
+    {
+        Write("a", Bytes(5000));
+        string id = Text(await PublishAsync(), "collectionId");
+        string pack = (await live.RunAsync("collection", "blobs", id, "--json")).Json()[0].GetString()!;
+        string[] update = ["download", id, Copy, "--update"];
+        using HttpMessageHandler gateway = await live.CreateHandlerAsync();
+        CliRun? second = null;
+        using Meddler slow = new(await live.CreateHandlerAsync(), (request, body) =>
+        {
+            second ??= request.RequestUri!.AbsolutePath == $"/v1/blobs/{pack}" ? CliRun.Of(gateway, update) : null;
+            return body;
+        });
+
+        (await Task.Run(() => CliRun.Of(slow, update))).AssertDone();
+
+        second!.AssertFails(1, "another update");
+        Assert.Equal(["a"], FilesIn(Copy));
+    }
+
+    [Fact]
     public async Task Delete_removes_other_files_but_spares_keys_and_what_is_excluded_or_never_published()
     {
         Write("was-file/a", Bytes(10));
