@@ -56,7 +56,11 @@ internal sealed class CollectionVerifyCommand(CommandConsole console)
             [("changed", differences.Changed), ("missing", differences.Missing), ("extra", differences.Extra)];
         string[] named = [.. from kind in kinds where kind.Paths is not [] select $"{kind.Kind}: {DeletedCollection.NameSome(kind.Paths)}"];
         string? fault = named is [] ? null : $"the folder differs ({string.Join("; ", named)})";
-        findings.Add("matches", fault, "yes, the folder has exactly its files");
+        // The folder's own ignore rules could hide any file, so the result names what was not compared.
+        string[] leftOut = differences.LeftOut;
+        findings.Add("matches", fault, leftOut is [] ? "yes, the folder has exactly its files" : "yes, apart from what is left out");
+        findings.Text.Add("left out", leftOut is [] ? null : DeletedCollection.NameSome(leftOut));
+        findings.Json.Add("leftOut", leftOut);
         foreach ((string kind, string[] paths) in kinds)
             findings.Json.Add(kind, paths);
     }
@@ -65,7 +69,6 @@ internal sealed class CollectionVerifyCommand(CommandConsole console)
     {
         BlobId id = CollectionCommand.IdOf(parsed, _id);
         FolderScan? scan = parsed.GetValue(_folder) is { } folder ? _files.Scan(folder, parsed) : null;
-        FolderChecks.ReportLeftOut(scan?.LeftOut ?? [], console);
         WalrusCollectionClient collections = session.Walrus.Collections;
         (CollectionStatus status, WalrusCollection? found) = await collections.InspectAsync(id, cancellationToken);
         WalrusCollection collection = found ?? throw new CommandFailedException($"Blob {id} is not a collection.", "Check the id.");

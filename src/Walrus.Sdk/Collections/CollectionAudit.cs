@@ -4,8 +4,8 @@ using Walrus.Core.Identifiers;
 
 namespace Walrus.Sdk;
 
-/// <summary>The paths in which a folder differs from a collection.</summary>
-internal sealed record FolderDifferences(string[] Changed, string[] Missing, string[] Extra);
+/// <summary>The paths in which a folder differs from a collection, and those that were not compared.</summary>
+internal sealed record FolderDifferences(string[] Changed, string[] Missing, string[] Extra, string[] LeftOut);
 
 /// <summary>Checks that a collection's bytes can be read now, and compares it with a folder. It writes nothing.</summary>
 internal sealed class CollectionAudit(Manifest manifest, ChunkSource source, IProgress<TransferProgress>? receiver) : IStepSink, IDisposable
@@ -47,7 +47,8 @@ internal sealed class CollectionAudit(Manifest manifest, ChunkSource source, IPr
         return new FolderDifferences(
             Changed: [.. hashed.Where(file => listed[file.Path] != file.Hash).Select(static file => file.Path)],
             Missing: [.. listed.Keys.Except(common.Select(static file => file.Path))],
-            Extra: [.. local.Keys.Except(listed.Keys).Order(CollectionPath.Order)]);
+            Extra: [.. local.Keys.Except(listed.Keys).Order(CollectionPath.Order)],
+            LeftOut: [.. scan.LeftOut.Except(listed.Keys).Order(CollectionPath.Order)]);
     }
 
     public void Accept(FileStep step, ReadOnlySpan<byte> bytes)

@@ -34,6 +34,19 @@ public sealed partial class PublishTests
     }
 
     [Fact]
+    public async Task Verify_names_in_its_result_what_the_ignore_rules_of_the_folder_hide()
+    {
+        Write("a", Bytes(10));
+        string[] verify = ["collection", "verify", Text(await PublishAsync(), "collectionId"), Site];
+        Assert.Contains("exactly its files", (await live.RunAsync(verify)).Out, StringComparison.Ordinal);
+        Write("hidden", [1]);
+        Write(".walrusignore", "hidden"u8.ToArray());
+
+        Assert.Matches(@"apart from what is left out\s+left out +\.walrusignore.*hidden", (await live.RunAsync(verify)).Out);
+        Assert.Equal([".walrusignore", "hidden"], Texts((await live.RunAsync([.. verify, "--json"])).Json(), "leftOut"));
+    }
+
+    [Fact]
     public async Task Verify_needs_no_key_without_a_folder_and_fails_for_wrong_bytes_and_lost_slivers()
     {
         Write("a.bin", Bytes(5000));
