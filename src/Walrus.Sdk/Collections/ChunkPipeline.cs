@@ -15,7 +15,7 @@ internal readonly record struct FileStep(ManifestFile File, int Index)
         Enumerable.Range(first, Math.Max(file.Chunks.Length - first, 1)).Select(index => new FileStep(file, index));
 }
 
-/// <summary>Receives the verified plain bytes of steps, one at a time and in order.</summary>
+/// <summary>Receives the plain bytes of steps, one at a time and in order.</summary>
 internal interface IStepSink
 {
     void Accept(FileStep step, ReadOnlySpan<byte> bytes);
@@ -29,6 +29,12 @@ internal sealed class ChunkPipeline(ManifestRoot root, ChunkSource source, Local
 {
     // A batch ends at a blob boundary if possible. While nodes are down, the gateway decodes the whole blob for each request.
     private const int MinBatchBytes = 8 << 20, MaxBatchBytes = 24 << 20, MaxBatchSteps = 50_000;
+
+    /// <summary>
+    /// Whether the sink checks the hash of each file that has several chunks. If such a file is public and no larger than a chunk may be,
+    /// its chunks are then not hashed as well.
+    /// </summary>
+    public bool ReliesOnFileHashes { get; init; }
 
     /// <summary>Delivers all steps, and returns the number of plain bytes that came from the network.</summary>
     public async Task<long> RunAsync(IAsyncEnumerable<FileStep> steps, IStepSink sink, CancellationToken cancellationToken)
@@ -50,7 +56,7 @@ internal sealed class ChunkPipeline(ManifestRoot root, ChunkSource source, Local
                 // A batch that has arrived is delivered even after a cancellation, so that the next run need not fetch it again.
                 async Task DeliverAsync()
                 {
-                    await OpenAllAsync(missing, fetched).ConfigureAwait(false);
+                    await OpenAllAsync(missing, fetched, ChunksToOpen(batch)).ConfigureAwait(false);
                     foreach ((Chunk chunk, ReadOnlyMemory<byte> bytes) in missing.Zip(fetched))
                         plain[chunk] = bytes;
                     foreach (FileStep step in batch)
@@ -90,10 +96,18 @@ internal sealed class ChunkPipeline(ManifestRoot root, ChunkSource source, Local
         yield return batch;
     }
 
-    /// <summary>Replaces the stored bytes of each chunk with its verified plain bytes.</summary>
-    private Task OpenAllAsync(Chunk[] chunks, ReadOnlyMemory<byte>[] bytes) => Parallel.ForAsync(0, chunks.Length, (index, _) =>
-    {
-        bytes[index] = root.Open(chunks[index], bytes[index]);
-        return ValueTask.CompletedTask;
-    });
+    private HashSet<Chunk> ChunksToOpen(List<FileStep> batch) =>
+        [.. batch.Where(step => !IsCheckedWhole(step.File)).Select(static step => step.Chunk).OfType<Chunk>()];
+
+    private bool IsCheckedWhole(ManifestFile file) =>
+        ReliesOnFileHashes && !root.IsPrivate && file is { Chunks.Length: > 1, Size: <= Chunk.MaxBytes };
+
+    /// <summary>Replaces the stored bytes of each chosen chunk with its verified plain bytes.</summary>
+    private Task OpenAllAsync(Chunk[] chunks, ReadOnlyMemory<byte>[] bytes, HashSet<Chunk> chosen) =>
+        Parallel.ForAsync(0, chunks.Length, (index, _) =>
+        {
+            if (chosen.Contains(chunks[index]))
+                bytes[index] = root.Open(chunks[index], bytes[index]);
+            return ValueTask.CompletedTask;
+        });
 }

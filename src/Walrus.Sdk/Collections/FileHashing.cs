@@ -6,7 +6,7 @@ namespace Walrus.Sdk;
 
 /// <summary>
 /// Cuts and hashes the files to publish, without keeping their content. When the files are read again for upload, each chunk is checked
-/// against its hash, and only then encrypted.
+/// for changes, and only then encrypted.
 /// </summary>
 internal static class FileHashing
 {
@@ -83,10 +83,10 @@ internal static class FileHashing
         HashedFile HashWith(Cut cut)
         {
             using ChunkReader reader = new(content, size, cut);
-            bool isOneChunk = size <= Math.Min(Cut.MinBytes, maxBytes);
-            using IncrementalHash? whole = isOneChunk ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            ReadOnlySpan<byte> chunk = reader.Read();
+            using IncrementalHash? whole = chunk.Length == size ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             List<Piece> pieces = [];
-            while (reader.Read() is { IsEmpty: false } chunk)
+            for (; !chunk.IsEmpty; chunk = reader.Read())
             {
                 stop.ThrowIfCancellationRequested();
                 whole?.AppendData(chunk);
@@ -106,6 +106,8 @@ internal static class FileHashing
     {
         Bytes32 hash = Chunk.HashOf(chunk);
         int length = chunk.Length;
+        // A private chunk's AES key is derived from its hash, so nothing else may vouch for the bytes.
+        UInt128? print = key is null && Fingerprint.IsFasterFor(length) ? Fingerprint.Of(chunk) : null;
         return new Piece(hash, length + (key is null ? 0 : CollectionKey.TagBytes), destination =>
         {
             using Stream content = file.Open();
@@ -113,7 +115,8 @@ internal static class FileHashing
                 throw Changed(file);
             content.Position = offset;
             Span<byte> plain = destination[..length];
-            if (content.ReadAtLeast(plain, length, throwOnEndOfStream: false) < length || Chunk.HashOf(plain) != hash)
+            if (content.ReadAtLeast(plain, length, throwOnEndOfStream: false) < length
+                || (print is null ? Chunk.HashOf(plain) != hash : Fingerprint.Of(plain) != print))
                 throw Changed(file);
             key?.Encrypt(hash, destination);
         });

@@ -19,7 +19,7 @@ internal sealed class FolderDownload(ManifestRoot root, ChunkSource source, Down
     {
         folder.RequireRoom(progress.Total, new DirectoryInfo(folder.Root).EnumerateFiles("*", Below));
         IAsyncEnumerable<FileStep> steps = files.SelectMany(file => StepsOf(file, cancellationToken));
-        return new ChunkPipeline(root, source).RunAsync(steps, this, cancellationToken);
+        return new ChunkPipeline(root, source) { ReliesOnFileHashes = true }.RunAsync(steps, this, cancellationToken);
     }
 
     public void Accept(FileStep step, ReadOnlySpan<byte> bytes)

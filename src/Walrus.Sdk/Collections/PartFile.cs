@@ -20,7 +20,7 @@ internal sealed class PartFile : IDisposable
         if (_file.Chunks.Length <= 1)
             return;
 
-        // Each chunk is verified separately, but the listed hash of the whole file must be verified too.
+        // Chunks that match their hashes can still add up to another file, and those of a small file may not have been checked.
         _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         if (first.Index == 0)
             return;

@@ -3,6 +3,7 @@ using Walrus.Client.Collections;
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Cli.Support;
 using Walrus.Network.Tests.Cli.Network;
+using Walrus.Sdk;
 
 namespace Walrus.Network.Tests.Cli.Publishing;
 
@@ -137,7 +138,7 @@ public sealed partial class PublishTests
         string[] spared = ["Saves/1", "deep/1.sav", "deep/logs/x/y", "notes.md", "raw/deep/take", "slot1.dat", "user7.cfg"];
         Array.ForEach([.. spared, "deep/old.pak", "savestate"], path => WriteCopy(path, [9]));
         WriteCopy(".walrusignore", "raw/"u8.ToArray());
-        string[] globs = ["saves/**", "*.sav", "./logs/", "*.{md,txt}", "slot?.dat", "user[0-9].cfg"];
+        string[] globs = ["saves/**", "*.sav", "./logs/", "{notes,todo}.md", "slot?.dat", "user[0-9].cfg"];
 
         JsonElement updated = await UpdateAsync(id, ["--delete", .. globs.SelectMany(static glob => (string[])["--exclude", glob])]);
 
@@ -201,6 +202,34 @@ public sealed partial class PublishTests
         Assert.Equal(["a.png", "train/c.png", "train/d/e.png"], FilesIn(Copy));
         (await live.RunAsync("download", id, Copy, "--include", "*.txt")).AssertFails(1, "No file of collection");
         (await live.RunAsync("download", id, Copy, "--include", "a/../b")).AssertFails(1, "is invalid");
+    }
+
+    [Theory, InlineData(1000), InlineData(900_000)]
+    public async Task A_download_saves_no_file_in_which_the_gateway_has_changed_a_byte(int size)
+    {
+        byte[] content = Bytes(size);
+        Write("a", content);
+        string id = Text(await PublishAsync(), "collectionId");
+        using Meddler liar = new(await live.CreateHandlerAsync(), (_, body) =>
+            body.SequenceEqual(content) ? [(byte)~body[0], .. body[1..]] : body);
+
+        (await Task.Run(() => CliRun.Of(liar, "download", id, Copy))).AssertFails(1, "listed SHA-256");
+
+        Assert.Empty(FilesIn(Copy));
+    }
+
+    [Theory, InlineData(1000, false), InlineData(200_000, false), InlineData(200_000, true)]
+    public async Task A_file_whose_last_byte_changes_after_it_was_hashed_is_not_read_for_a_pack(int size, bool isPrivate)
+    {
+        byte[] content = Bytes(size);
+        CollectionKey? key = isPrivate ? new(new byte[32]) : null;
+        HashedFile[] hashed = await FileHashing.HashAsync([CollectionFile.FromBytes("a", content)], Chunk.MaxBytes, key, null, default);
+        Piece piece = Assert.Single(hashed[0].Pieces);
+        piece.Read(new byte[piece.Length]);
+
+        content[^1] ^= 1;
+
+        Assert.Throws<FolderException>(() => piece.Read(new byte[piece.Length]));
     }
 
     [Fact]
