@@ -6,7 +6,7 @@ namespace Walrus.Sdk;
 
 /// <summary>
 /// Cuts and hashes the files to publish, without keeping their content. When the files are read again for upload, each chunk is checked
-/// for changes, and only then encrypted.
+/// against its hash, and only then encrypted.
 /// </summary>
 internal static class FileHashing
 {
@@ -106,8 +106,6 @@ internal static class FileHashing
     {
         Bytes32 hash = Chunk.HashOf(chunk);
         int length = chunk.Length;
-        // A private chunk's AES key is derived from its hash, so nothing else may vouch for the bytes.
-        UInt128? print = key is null && Fingerprint.IsFasterFor(length) ? Fingerprint.Of(chunk) : null;
         return new Piece(hash, length + (key is null ? 0 : CollectionKey.TagBytes), destination =>
         {
             using Stream content = file.Open();
@@ -115,8 +113,7 @@ internal static class FileHashing
                 throw Changed(file);
             content.Position = offset;
             Span<byte> plain = destination[..length];
-            if (content.ReadAtLeast(plain, length, throwOnEndOfStream: false) < length
-                || (print is null ? Chunk.HashOf(plain) != hash : Fingerprint.Of(plain) != print))
+            if (content.ReadAtLeast(plain, length, throwOnEndOfStream: false) < length || Chunk.HashOf(plain) != hash)
                 throw Changed(file);
             key?.Encrypt(hash, destination);
         });
