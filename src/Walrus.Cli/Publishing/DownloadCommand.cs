@@ -43,7 +43,7 @@ internal sealed class DownloadCommand(CommandConsole console)
 
     private async Task<IReport> DownloadAsync(ClientSession session, ParseResult parsed, CancellationToken cancellationToken)
     {
-        WalrusCollection collection = await session.Walrus.Collections.OpenAsync(CollectionCommand.IdOf(parsed, _id), cancellationToken);
+        WalrusCollection collection = await session.OpenCollectionAsync(CollectionCommand.IdOf(parsed, _id), cancellationToken);
         using TransferLine line = new(console, "Downloading");
         DownloadOptions options = new()
         {
@@ -54,6 +54,8 @@ internal sealed class DownloadCommand(CommandConsole console)
             Progress = line,
         };
         string folder = parsed.GetValue(_folder)!;
+        if (collection.IsPrivate)
+            new FolderRecords(folder, console).MarkPrivate();
         DownloadedCollection saved = await collection.DownloadAsync(folder, options, new LimitedWarnings(console).Add, cancellationToken);
 
         FieldReport text = new FieldReport()

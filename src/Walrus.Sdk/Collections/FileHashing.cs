@@ -83,10 +83,10 @@ internal static class FileHashing
         HashedFile HashWith(Cut cut)
         {
             using ChunkReader reader = new(content, size, cut);
-            bool isOneChunk = size <= Math.Min(Cut.MinBytes, maxBytes);
-            using IncrementalHash? whole = isOneChunk ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            ReadOnlySpan<byte> chunk = reader.Read();
+            using IncrementalHash? whole = chunk.Length == size ? null : IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             List<Piece> pieces = [];
-            while (reader.Read() is { IsEmpty: false } chunk)
+            for (; !chunk.IsEmpty; chunk = reader.Read())
             {
                 stop.ThrowIfCancellationRequested();
                 whole?.AppendData(chunk);

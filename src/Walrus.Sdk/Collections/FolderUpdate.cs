@@ -16,8 +16,12 @@ internal sealed class FolderUpdate(ManifestRoot root, ChunkSource source, Downlo
         ManifestFile[] wanted, FileSelection selection, bool deletes, CancellationToken cancellationToken)
     {
         Array.ForEach(wanted, file => folder.RequireValid(file.Path));
+        using FileStream locked = folder.Lock();
         FolderContents contents = new(folder, wanted, selection);
-        string[] deleted = deletes ? Array.FindAll(contents.Others, path => contents.MayDelete(path, root.Key)) : [];
+        // An earlier run may have given a part the permissions of a read-only file, and then failed to rename it.
+        foreach (FileInfo part in contents.Parts)
+            part.IsReadOnly = false;
+        string[] deleted = deletes ? contents.FindDeletable(root) : [];
         ManifestFile[] changed =
             await FindMissingAsync(wanted, file => contents.FindFile(file.Path)?.FullName, cancellationToken).ConfigureAwait(false);
         contents.RequireNoneInTheWay(changed, deleted);

@@ -3,6 +3,7 @@ using Walrus.Client.Collections;
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Cli.Support;
 using Walrus.Network.Tests.Cli.Network;
+using Walrus.Sdk;
 
 namespace Walrus.Network.Tests.Cli.Publishing;
 
@@ -72,6 +73,41 @@ public sealed partial class PublishTests
     }
 
     [Fact]
+    public async Task A_read_only_part_of_an_earlier_run_is_written_again()
+    {
+        Write("a", Bytes(10));
+        string id = Text(await PublishAsync(), "collectionId"), part = $".walrus-part-{Chunk.HashOf("a"u8)}";
+        WriteCopy(part, [1]);
+        File.SetAttributes(Path.Join(Copy, part), FileAttributes.ReadOnly);
+
+        await UpdateAsync(id);
+
+        Assert.False(new FileInfo(Path.Join(Copy, "a")).IsReadOnly);
+        AssertCopyHasTheSite();
+    }
+
+    [Fact]
+    public async Task A_second_update_is_refused_while_one_runs_in_the_folder()
+    {
+        Write("a", Bytes(5000));
+        string id = Text(await PublishAsync(), "collectionId");
+        string pack = (await live.RunAsync("collection", "blobs", id, "--json")).Json()[0].GetString()!;
+        string[] update = ["download", id, Copy, "--update"];
+        using HttpMessageHandler gateway = await live.CreateHandlerAsync();
+        CliRun? second = null;
+        using Meddler slow = new(await live.CreateHandlerAsync(), (request, body) =>
+        {
+            second ??= request.RequestUri!.AbsolutePath == $"/v1/blobs/{pack}" ? CliRun.Of(gateway, update) : null;
+            return body;
+        });
+
+        (await Task.Run(() => CliRun.Of(slow, update))).AssertDone();
+
+        second!.AssertFails(1, "another update");
+        Assert.Equal(["a"], FilesIn(Copy));
+    }
+
+    [Fact]
     public async Task Delete_removes_other_files_but_spares_keys_and_what_is_excluded_or_never_published()
     {
         Write("was-file/a", Bytes(10));
@@ -92,6 +128,44 @@ public sealed partial class PublishTests
         Assert.Equal([.. spared.Concat(["notes.txt", "wallet", "was-file/a", "was-folder"]).Order()], FilesIn(Copy));
         Assert.False(Directory.Exists(Path.Join(Copy, "old")));
         AssertCopyHasTheSite();
+    }
+
+    [Fact]
+    public async Task Delete_spares_ignored_files_and_those_that_an_excluded_glob_may_have_meant()
+    {
+        Write("a", Bytes(10));
+        string id = Text(await PublishAsync(), "collectionId");
+        string[] spared = ["Saves/1", "deep/1.sav", "deep/logs/x/y", "notes.md", "raw/deep/take", "slot1.dat", "user7.cfg"];
+        Array.ForEach([.. spared, "deep/old.pak", "savestate"], path => WriteCopy(path, [9]));
+        WriteCopy(".walrusignore", "raw/"u8.ToArray());
+        string[] globs = ["saves/**", "*.sav", "./logs/", "{notes,todo}.md", "slot?.dat", "user[0-9].cfg"];
+
+        JsonElement updated = await UpdateAsync(id, ["--delete", .. globs.SelectMany(static glob => (string[])["--exclude", glob])]);
+
+        Assert.Equal(["deep/old.pak", "savestate"], Texts(updated, "deletedFiles"));
+        Assert.Equal(spared, Texts(updated, "otherFiles"));
+    }
+
+    [Fact, LinuxOnly]
+    public async Task Delete_spares_a_link_to_an_excluded_folder()
+    {
+        Write("a", Bytes(10));
+        string id = Text(await PublishAsync(), "collectionId");
+        WriteCopy("old", [1]);
+        Directory.CreateSymbolicLink(Path.Join(Copy, "saves"), Site);
+
+        Assert.Equal(["old"], Texts(await UpdateAsync(id, "--delete", "--exclude", "saves/**"), "deletedFiles"));
+    }
+
+    [Fact]
+    public async Task Delete_is_refused_for_an_empty_collection()
+    {
+        BlobId id = (await (await live.GetAsync()).Walrus.StoreAsync(new ManifestRoot(0, 0, [], []).ToBytes())).BlobId;
+        WriteCopy("a", [1]);
+
+        (await live.RunAsync("download", $"{id}", Copy, "--update", "--delete")).AssertFails(1, "The collection is empty");
+
+        Assert.Equal(["a"], FilesIn(Copy));
     }
 
     [Fact, LinuxOnly]
@@ -128,6 +202,34 @@ public sealed partial class PublishTests
         Assert.Equal(["a.png", "train/c.png", "train/d/e.png"], FilesIn(Copy));
         (await live.RunAsync("download", id, Copy, "--include", "*.txt")).AssertFails(1, "No file of collection");
         (await live.RunAsync("download", id, Copy, "--include", "a/../b")).AssertFails(1, "is invalid");
+    }
+
+    [Theory, InlineData(1000), InlineData(900_000)]
+    public async Task A_download_saves_no_file_in_which_the_gateway_has_changed_a_byte(int size)
+    {
+        byte[] content = Bytes(size);
+        Write("a", content);
+        string id = Text(await PublishAsync(), "collectionId");
+        using Meddler liar = new(await live.CreateHandlerAsync(), (_, body) =>
+            body.SequenceEqual(content) ? [(byte)~body[0], .. body[1..]] : body);
+
+        (await Task.Run(() => CliRun.Of(liar, "download", id, Copy))).AssertFails(1, "listed SHA-256");
+
+        Assert.Empty(FilesIn(Copy));
+    }
+
+    [Theory, InlineData(1000, false), InlineData(200_000, false), InlineData(200_000, true)]
+    public async Task A_file_whose_last_byte_changes_after_it_was_hashed_is_not_read_for_a_pack(int size, bool isPrivate)
+    {
+        byte[] content = Bytes(size);
+        CollectionKey? key = isPrivate ? new(new byte[32]) : null;
+        HashedFile[] hashed = await FileHashing.HashAsync([CollectionFile.FromBytes("a", content)], Chunk.MaxBytes, key, null, default);
+        Piece piece = Assert.Single(hashed[0].Pieces);
+        piece.Read(new byte[piece.Length]);
+
+        content[^1] ^= 1;
+
+        Assert.Throws<FolderException>(() => piece.Read(new byte[piece.Length]));
     }
 
     [Fact]
