@@ -30,7 +30,7 @@ internal sealed class JournalScrub(ILedgerJournal journal, ScrubOptions? options
         if (first != ILedgerJournal.Whole && from <= first)
         {
             await journal.FindAsync(0, cancellationToken);
-            await foreach (ReadOnlyMemory<byte> frame in journal.ReadBeginningAsync(first, cancellationToken))
+            await foreach (ReadOnlyMemory<byte> frame in ReadBeginningAsync(first, cancellationToken))
                 await pace.KeepAsync(frame.Length, cancellationToken);
             from = first;
         }
@@ -50,4 +50,9 @@ internal sealed class JournalScrub(ILedgerJournal journal, ScrubOptions? options
         }
         return records;
     }
+
+    private IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync(long first, CancellationToken cancellationToken) =>
+        journal is LocalLedgerJournal local
+            ? local.ReadBeginningAsync(first, isUncached: true, cancellationToken)
+            : journal.ReadBeginningAsync(first, cancellationToken);
 }

@@ -39,16 +39,23 @@ internal sealed partial class LocalLedgerJournal
     }
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync(
-        long first, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync(long first, CancellationToken cancellationToken = default) =>
+        ReadBeginningAsync(first, isUncached: false, cancellationToken);
+
+    /// <summary>Reads the frames of the beginning, optionally from the disk instead of the page cache.</summary>
+    internal async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync(
+        long first, bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         JournalLayout layout = JournalLayout.Of(_device);
+        if (layout.First < first)
+            throw new JournalCorruptedException(_device.Location, 0, $"{BeginningFile.Name(first)} is missing");
         if (layout.First != first)
             throw new JournalPrunedException(first, layout.First);
         if (!layout.IsPruned)
             yield break;
-        using IStorageFile file =
+        using IStorageFile opened =
             TryOpen(BeginningFile.Name(first), layout) ?? throw new JournalPrunedException(first, JournalLayout.Of(_device).First);
+        IStorageFile file = isUncached ? new UncachedFile(opened) : opened;
         await foreach (ReadOnlyMemory<byte> frame in BeginningFile.ReadFramesAsync(_device, file, first, cancellationToken))
             yield return frame;
     }

@@ -40,6 +40,8 @@ internal static class FrameFile
         IStorageFile file, string path, Func<string, StorageException> damaged,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        // A beginning may have millions of small frames.
+        using FileWindow window = new(file);
         long offset = 0;
         byte[] magic = await TakeAsync(SnapshotFile.Magic.Length);
         if (!magic.AsSpan(0, magic.Length - 1).SequenceEqual(SnapshotFile.Magic[..^1]))
@@ -71,8 +73,8 @@ internal static class FrameFile
         {
             if (count > file.Length - offset || count > Array.MaxLength)
                 throw damaged($"it ends at byte {file.Length}, where {count} bytes from byte {offset} on are wanted");
-            byte[] bytes = new byte[count];
-            if (await file.ReadAsync(offset, bytes, cancellationToken) != bytes.Length)
+            byte[] bytes = (await window.ReadAsync(offset, (int)count, cancellationToken)).ToArray();
+            if (bytes.Length != count)
                 throw damaged("it became shorter while it was read");
             offset += count;
             return bytes;

@@ -101,6 +101,34 @@ public sealed class JournalBeginningTests
     }
 
     [Fact]
+    public async Task The_scrub_finds_damage_in_the_beginning_that_the_page_cache_hides()
+    {
+        ForgetfulDevice disk = new();
+        await using LocalLedgerJournal journal = new(disk, Small);
+        await AppendAsync(journal, until: 40);
+        await BeginAsync(journal, 20);
+        using (IStorageFile file = disk.Open(BeginningFile.Name(20), FileAccess.Read))
+            disk.Lose(file.Name, offset: (int)file.Length - 20, [0]);
+
+        await Assert.ThrowsAsync<JournalCorruptedException>(() => new JournalScrub(journal).RunAsync(Cancel));
+
+        await AssertHasAsync(journal, first: 20, head: 40);
+    }
+
+    [Fact]
+    public async Task A_beginning_that_is_deleted_beside_the_first_segment_is_damage_and_no_pruning()
+    {
+        MemoryDevice device = new();
+        await using LocalLedgerJournal journal = new(device);
+        await AppendAsync(journal, until: 40);
+        await BeginAsync(journal, 20);
+
+        device.Delete(BeginningFile.Name(20));
+
+        await Assert.ThrowsAsync<JournalCorruptedException>(() => new JournalScrub(journal).RunAsync(Cancel));
+    }
+
+    [Fact]
     public async Task After_a_crash_or_a_power_failure_at_any_step_the_journal_has_a_beginning_and_every_record_after_it()
     {
         RecordingDevice device = new();

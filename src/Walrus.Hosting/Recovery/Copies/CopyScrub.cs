@@ -105,7 +105,7 @@ internal sealed class CopyScrub(CopyWriter writer, CopySource source)
     private async Task CheckOtherFilesAsync(StoredCopy copy, ReadPace pace, CancellationToken cancellationToken)
     {
         await CheckNamesAsync(copy, pace, cancellationToken);
-        await foreach (ReadOnlyMemory<byte> frame in copy.ReadBeginningAsync(cancellationToken))
+        await foreach (ReadOnlyMemory<byte> frame in copy.ReadBeginningAsync(isUncached: true, cancellationToken))
             await pace.KeepAsync(frame.Length, cancellationToken);
         foreach (long snapshot in await copy.Snapshots.ListAsync(cancellationToken))
         {

@@ -126,11 +126,16 @@ internal sealed class StoredCopy(IStorageDevice device, CopyMark fileMark, List<
 
     /// <summary>Reads the frames of the journal's beginning. A whole journal has none.</summary>
     /// <exception cref="JournalCorruptedException">A frame is damaged or missing.</exception>
-    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync(CancellationToken cancellationToken) =>
+        ReadBeginningAsync(isUncached: false, cancellationToken);
+
+    /// <inheritdoc cref="ReadBeginningAsync(CancellationToken)"/>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBeginningAsync(
+        bool isUncached, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using ILedgerJournal journal = OpenJournal();
+        await using LocalLedgerJournal journal = new(device);
         long first = await journal.GetFirstAsync(cancellationToken);
-        await foreach (ReadOnlyMemory<byte> frame in journal.ReadBeginningAsync(first, cancellationToken))
+        await foreach (ReadOnlyMemory<byte> frame in journal.ReadBeginningAsync(first, isUncached, cancellationToken))
             yield return frame;
     }
 
