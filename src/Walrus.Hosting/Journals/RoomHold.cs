@@ -14,7 +14,8 @@ internal sealed class RoomHold(DataFolder data, IDiskHardware hardware) : IJourn
     {
         // A store that is being loaded takes up to twice its size until its files are merged.
         long needed = 2 * Measure(data.State) + Measure(data.EpochSnapshots);
-        return new(hardware.Measure(data.Root).Free < needed ? [new JournalHold("free space in the data folder", Height: 0)] : []);
+        JournalHold hold = new("free space in the data folder", Height: 0) { NeedsOperator = true };
+        return new(hardware.Measure(data.Root).Free < needed ? [hold] : []);
     }
 
     private static long Measure(string folder) => Directory.Exists(folder)

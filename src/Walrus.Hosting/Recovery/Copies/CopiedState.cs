@@ -65,7 +65,8 @@ internal sealed class CopiedState(RecoveryDisk disk, CopyWriter writer, CopySour
         if (await IsWorthCopyingAsync(newest, _newestCopied, first, cancellationToken)
             && await SnapshotFolders.MatchesAsync(await newest.ReadHeaderAsync(cancellationToken), source.Journal, cancellationToken))
         {
-            await CopySnapshotAsync(newest, cancellationToken);
+            // A copy that waits for this snapshot gets the space back when it is pruned, and would otherwise fill the reserve for good.
+            await CopySnapshotAsync(newest, mayUseReserve: first > await writer.GetFirstAsync(cancellationToken), cancellationToken);
             _newestCopied = newest.Position;
             foreach (long older in copied)
                 _device.Delete(SnapshotFile.Name(older));
@@ -106,11 +107,11 @@ internal sealed class CopiedState(RecoveryDisk disk, CopyWriter writer, CopySour
         return false;
     }
 
-    private async Task CopySnapshotAsync(SavedSnapshot snapshot, CancellationToken cancellationToken)
+    private async Task CopySnapshotAsync(SavedSnapshot snapshot, bool mayUseReserve, CancellationToken cancellationToken)
     {
         await using FileStream original = source.Snapshots.Open(snapshot.Position);
         _device.Delete(SnapshotFile.TemporaryName);
-        disk.RequireRoom(original.Length, mayUseReserve: false);
+        disk.RequireRoom(original.Length, mayUseReserve);
 
         // Reading the snapshot verifies it. Do that first, so that a damaged snapshot never replaces an intact one in the recovery copy.
         await snapshot.Folder.ReadAsync(snapshot.Position, cancellationToken).CountAsync(cancellationToken);

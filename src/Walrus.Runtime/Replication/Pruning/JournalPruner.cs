@@ -39,6 +39,7 @@ internal sealed partial class JournalPruner(
     private TimeSpan? _countedAt;
     private TimeSpan _savedAt;
     private bool _hasSeenOlderRelease;
+    private JournalHold? _hold;
     private (long Newer, TimeSpan Age, string Reason)? _failure;
 
     public JobOptions Options { get; } = new("journal_pruning") { StartsAtOnce = true, MaxBackoffPeriods = 1 };
@@ -141,8 +142,11 @@ internal sealed partial class JournalPruner(
 
         // Whoever lacks a block that is already gone gains nothing from a wait.
         (ulong first, ulong next) = (Status!.FirstBlock, plan.Block.Header.Height);
-        if ((await ListHoldsAsync(cancellationToken)).Find(hold => hold.Height < next && IsInReach(hold, first)) is { } behind)
-            return behind.Holder;
+        _hold = (await ListHoldsAsync(cancellationToken))
+            .Where(hold => hold.Height < next && IsInReach(hold, first))
+            .MaxBy(static hold => hold.NeedsOperator);
+        if (_hold is not null)
+            return _hold.Holder;
         try
         {
             await beginning.MoveAsync(plan, cancellationToken);
@@ -181,9 +185,11 @@ internal sealed partial class JournalPruner(
         return [.. holds, .. bookmarks.ListFollowers()];
     }
 
-    /// <summary>Reports a wait that has lasted longer than any absence and the next two snapshots can explain.</summary>
+    /// <summary>Reports a wait that cannot end by itself, or has lasted longer than an absence and two snapshots can explain.</summary>
     private string? ExplainDelay(string wait)
     {
+        if (_hold is { NeedsOperator: true } hold && hold.Holder == wait)
+            return $"The ledger's journal is above its limit, and keeps growing. Its pruning waits for {wait}.";
         TimeSpan epoch = TimeSpan.FromMilliseconds(replica.Read(static machine => machine.Genesis.EpochDurationMs));
         return bookmarks.Overdue > 2 * (IJournalHolds.MaxAbsence + epoch)
             ? $"The ledger's journal has been above its limit for {bookmarks.Overdue.Days} days. Its pruning waits for {wait}."

@@ -1,15 +1,21 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
 using Walrus.Core.Bcs;
 using Walrus.Hosting.Files;
+using Walrus.Hosting.Health;
+using Walrus.Hosting.Journals;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
 using Walrus.Network.Support.Server;
+using Walrus.Node.Healing;
+using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.History;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Storage.Bookmarks;
@@ -103,6 +109,53 @@ public sealed class JournalPruningTests : IAsyncDisposable
         Assert.Equal(_site.Ledger.Read(static machine => machine.Epoch), (await StartFromJournalAloneAsync(altered: null)).Epoch);
         foreach (BeginningPart part in (BeginningPart[])[BeginningPart.Certificate, BeginningPart.Handovers, BeginningPart.Snapshot])
             await Assert.ThrowsAsync<JournalCorruptedException>(() => StartFromJournalAloneAsync(part));
+    }
+
+    [Fact]
+    public async Task A_full_data_folder_is_reported_at_once_and_the_copies_on_full_disks_are_pruned()
+    {
+        await FoundAsync(["--epoch", "3d", "--journal-size", "unlimited"]);
+        for (int epoch = 0; epoch < 3; epoch++)
+            await AdvanceAsync();
+
+        SimulatedDisks hardware = new(_site.PathOf("other"));
+        DataFolder full = new(hardware.Add("full", size: 0).Folder);
+        await File.WriteAllBytesAsync(Path.Combine(Directory.CreateDirectory(full.State).FullName, "file"), [1], Cancel);
+        IJournalHolds[] holds = [new JournalBrake(), new RoomHold(full, hardware)];
+        JournalPruner held = ActivatorUtilities.CreateInstance<JournalPruner>(_site.Services, new JournalLimit(1), holds);
+        Assert.Contains("waits for free space", (await held.StepAsync(Cancel)).Failure, StringComparison.Ordinal);
+
+        // This leaves the reserve, and less than 1% of each disk beside it.
+        _site.Disks.ForEach(static disk => disk.Fill(leaving: 55 << 20));
+        await _site.RestartAsync(Small);
+        await _site.Services.PruneAsync();
+        await PruningChecks.WaitForPrunedCopiesAsync(_site.Data, Copies);
+    }
+
+    [Fact]
+    public async Task A_damaged_beginning_is_reported_and_a_restore_from_the_disks_repairs_it()
+    {
+        await FoundAsync(Small);
+        for (int epoch = 0; epoch < 3; epoch++)
+            await AdvanceAsync();
+        await _site.Services.PruneAsync();
+        await PruningChecks.WaitForPrunedCopiesAsync(_site.Data, Copies);
+
+        PruningChecks.DamageNewest(Data.Ledger, "*.beginning");
+        Assert.True(await FindsDamageAsync());
+        await _site.StopAsync();
+        await _site.RecoverAsync("--replace");
+        Assert.False(await FindsDamageAsync());
+
+        async Task<bool> FindsDamageAsync()
+        {
+            await Until("the server orders", () => _site.Ledger.IsLed);
+            HealthRegistry health = _site.Services.GetRequiredService<HealthRegistry>();
+            await new LedgerScrub(
+                _site.Services.GetRequiredService<ILedgerJournal>(), _site.Ledger, new ScrubPlan(1 << 30), TimeProvider.System, health,
+                NullLogger<LedgerScrub>.Instance).StepAsync(Cancel);
+            return health.Check().Any(static problem => problem.Reason.Contains(BeginningFile.Suffix, StringComparison.Ordinal));
+        }
     }
 
     private async Task FoundAsync(string[] options)
