@@ -13,6 +13,7 @@ using Walrus.Ledger.Founding;
 using Walrus.Node;
 using Walrus.Node.Healing;
 using Walrus.Node.Pending;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.S3;
 using Walrus.S3.Model;
 
@@ -59,7 +60,7 @@ internal sealed class OptionParser(IConfiguration configuration)
             Peers = Get(OptionTable.Peers),
             EventLogSize = Get(OptionTable.EventLogSize),
             JournalSize = Get(OptionTable.JournalSize),
-            RefusesSnapshots = Get(OptionTable.JoinFromSnapshot) == false,
+            RefusesSnapshots = !(Get(OptionTable.JoinFromSnapshot) ?? Get(OptionTable.JournalSize) != JournalLimit.None),
             JoinsFromSnapshot = Get(OptionTable.JoinFromSnapshot) ?? (roles == ServerRoles.Node || Get(OptionTable.Ledger) is null),
             ClockCatchUp = Get(OptionTable.ClockCatchUp),
             PublicUrl = Get(OptionTable.PublicUrl),

@@ -65,6 +65,7 @@ internal static class FollowerRewind
 
     /// <summary>
     /// Returns the last height that the journal shares with the first contact, or the height before its first block if none is shared.
+    /// A block that the contact has pruned cannot be compared, so it counts as shared only if a later one is.
     /// </summary>
     private static async Task<ulong> FindSharedAsync(
         ServerOptions options, ILedgerJournal journal, ulong last, CancellationToken cancellationToken)
@@ -78,12 +79,13 @@ internal static class FollowerRewind
             if (head.Network != (await JournalBlocks.FindAsync(journal, last, cancellationToken))!.Header.Network)
                 throw new OptionException($"--ledger-was-restored: {contact.Url} belongs to another network. Nothing was changed.");
             ulong shared = await JournalBlocks.FindFirstHeightAsync(journal, cancellationToken) - 1;
-            ulong upper = Math.Min(last, head.Height);
-            while (shared < upper)
+            for (ulong lower = shared, upper = Math.Min(last, head.Height); lower < upper;)
             {
-                ulong middle = upper - (upper - shared) / 2;
+                ulong middle = upper - (upper - lower) / 2;
                 Block? ours = await JournalBlocks.FindAsync(journal, middle, cancellationToken);
-                (shared, upper) = await MayHaveAsync(contact, ours!.Header, cancellationToken) ? (middle, upper) : (shared, middle - 1);
+                bool? isShared = await HasAsync(contact, ours!.Header, cancellationToken);
+                (lower, upper) = isShared == false ? (lower, middle - 1) : (middle, upper);
+                shared = isShared == true ? middle : shared;
             }
 
             return shared;
@@ -94,8 +96,8 @@ internal static class FollowerRewind
         }
     }
 
-    /// <summary>A block that the contact has pruned cannot be compared, so the search goes on among the later ones.</summary>
-    private static async Task<bool> MayHaveAsync(LedgerSource contact, BlockHeader block, CancellationToken cancellationToken)
+    /// <summary>Returns null if the contact has pruned the block at that height.</summary>
+    private static async Task<bool?> HasAsync(LedgerSource contact, BlockHeader block, CancellationToken cancellationToken)
     {
         try
         {
@@ -104,7 +106,7 @@ internal static class FollowerRewind
         }
         catch (LedgerApiException ex) when (ex.Reason == LedgerSource.NotKept)
         {
-            return true;
+            return null;
         }
     }
 

@@ -166,7 +166,7 @@ internal sealed class LedgerCopier : BackgroundService
             {
                 Report(contact, new IOException(
                     $"The ledger at {contact.Source.Url} does not keep block {before + 1}. If no member has it either, restart this "
-                    + "process without --join-from-snapshot false, and it continues from a signed snapshot.", ex));
+                    + "process with --join-from-snapshot true. It then drops its blocks, and continues from a signed snapshot.", ex));
             }
             catch (Exception ex) when (ex is LedgerApiException or LedgerDivergedException or InvalidDataException)
             {

@@ -199,8 +199,7 @@ internal sealed class SnapshotJoin(
         LedgerSource source, Certificate certificate, List<CommitteeHandover> handovers, CancellationToken cancellationToken)
     {
         SnapshotSummary summary = SnapshotSummary.Of(certificate);
-        if (summary.Height <= await FindHeightAsync(cancellationToken))
-            throw new InvalidDataException("It is not after this process's last block.");
+        await RequireContinuationAsync(summary, handovers, cancellationToken);
         using HttpResponseMessage answer = await source.OpenSnapshotAsync(summary.Height, cancellationToken);
         await using IAsyncEnumerator<byte[]> frames = ReadFramesAsync(await answer.Content.ReadAsStreamAsync(cancellationToken), summary)
             .GetAsyncEnumerator(cancellationToken);
@@ -218,6 +217,21 @@ internal sealed class SnapshotJoin(
         {
             while (await frames.MoveNextAsync())
                 yield return frames.Current;
+        }
+    }
+
+    /// <summary>Refuses a snapshot that cannot follow the journal's blocks, which may be the last copy of their history.</summary>
+    private async Task RequireContinuationAsync(
+        SnapshotSummary summary, List<CommitteeHandover> handovers, CancellationToken cancellationToken)
+    {
+        if (await JournalBlocks.FindLastAsync(journal, cancellationToken) is not { Header: var last })
+            return;
+        if (summary.Height <= last.Height)
+            throw new InvalidDataException("It is not after this process's last block.");
+        if (!await DroppedBlocks.MayIncludeAsync(handovers.ToAsyncEnumerable(), last, cancellationToken))
+        {
+            throw new InvalidDataException(
+                $"This process's block {last.Height} is of another history. To give that up, start once with --ledger-was-restored.");
         }
     }
 

@@ -24,10 +24,19 @@ internal static class DroppedBlocks
         long first = await journal.GetFirstAsync(cancellationToken);
         if (block.Height == 0 || first == ILedgerJournal.Whole)
             return true;
+        IAsyncEnumerable<CommitteeHandover> handovers = journal.ReadBeginningAsync(first, cancellationToken).Part(BeginningPart.Handovers)
+            .Select(static piece => BcsFormat.FromBytes<CommitteeHandover>(piece.Span));
+        return await MayIncludeAsync(handovers, block, cancellationToken);
+    }
+
+    /// <summary>Returns whether a block above height 0 may lie in the epochs that some hand-overs end, from the first one on.</summary>
+    public static async Task<bool> MayIncludeAsync(
+        IAsyncEnumerable<CommitteeHandover> handovers, BlockHeader block, CancellationToken cancellationToken)
+    {
         BlockHeader? before = null;
-        await foreach (ReadOnlyMemory<byte> piece in journal.ReadBeginningAsync(first, cancellationToken).Part(BeginningPart.Handovers))
+        await foreach (CommitteeHandover handover in handovers.WithCancellation(cancellationToken))
         {
-            BlockHeader end = BcsFormat.FromBytes<CommitteeHandover>(piece.Span).Checkpoint.Header;
+            BlockHeader end = handover.Checkpoint.Header;
             if (end.Height >= block.Height)
                 return LiesBetween(before, block, end);
             before = end;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Walrus.Client.Json;
+using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Network.Support.Server;
 using Walrus.Scenario.Tests.Server.Recovery;
@@ -61,6 +62,64 @@ public sealed class PrunedSourceTests
                 Assert.NotEqual(ILedgerJournal.Whole, await returned.Services.GetRequiredService<ILedgerJournal>().GetFirstAsync());
             }
         }
+    }
+
+    [Fact, Suite(Suite.Backups)]
+    public async Task A_follower_that_keeps_its_whole_journal_drops_it_only_when_it_is_told_to_skip()
+    {
+        string[] whole = ["--dev", "true", "--journal-size", "unlimited"];
+        await using TwoOperators operators = await TwoOperators.StartAsync(Founding);
+        await operators.StoreAsync([1]);
+        await using (HostedServer early = await operators.StartFollowerAsync(operators.GatewayUrl, whole))
+            await operators.ReachedAsync(early);
+        await LeaveBehindAsync(operators);
+
+        await using (HostedServer waiting = await operators.StartFollowerAsync(operators.GatewayUrl, whole))
+            Assert.Equal(ILedgerJournal.Whole, await FirstOfAsync(waiting));
+
+        await operators.ReachedAsync(await operators.StartFollowerAsync(operators.GatewayUrl, [.. whole, "--join-from-snapshot", "true"]));
+    }
+
+    [Fact, Suite(Suite.Backups)]
+    public async Task A_follower_of_another_history_skips_only_after_it_has_set_its_journal_aside()
+    {
+        await using TwoOperators operators = await TwoOperators.StartAsync(Founding);
+        string older = $"{operators.FounderData}-older";
+        await operators.Founder.DisposeAsync();
+        TemporaryFolder.Copy(operators.FounderData, older);
+        await operators.StartFounderAsync(Founding);
+        await operators.AdvanceAsync(epochs: 1);
+        await operators.StoreAsync([1]);
+        await using (HostedServer ahead = await operators.StartFollowerAsync(operators.GatewayUrl, Following))
+            await operators.ReachedAsync(ahead);
+        await operators.Founder.DisposeAsync();
+        Directory.Delete(operators.FounderData, recursive: true);
+        Directory.Move(older, operators.FounderData);
+        await operators.StartFounderAsync(Founding);
+        BlobId other = await operators.StoreAsync([2]);
+        await LeaveBehindAsync(operators);
+
+        await using (HostedServer waiting = await operators.StartFollowerAsync(operators.GatewayUrl, Following))
+            Assert.Equal(ILedgerJournal.Whole, await FirstOfAsync(waiting));
+
+        HostedServer rewound = await operators.StartFollowerAsync(operators.GatewayUrl, [.. Following, "--ledger-was-restored"]);
+        await operators.ReachedAsync(rewound);
+        Assert.Equal([2], await new WalrusTestClient(rewound.Gateway).ReadAsync(other));
+        Assert.Equal(
+            (await new LedgerClient(operators.Founder.Gateway).GetHandoverAsync(new Epoch(1))).Checkpoint.Header,
+            (await new LedgerClient(rewound.Gateway).GetHandoverAsync(new Epoch(1))).Checkpoint.Header);
+    }
+
+    private static ValueTask<long> FirstOfAsync(HostedServer server) =>
+        server.Services.GetRequiredService<ILedgerJournal>().GetFirstAsync();
+
+    /// <summary>Lets a follower's week pass, and prunes the founder's journal.</summary>
+    private static async Task LeaveBehindAsync(TwoOperators operators)
+    {
+        await operators.Founder.Services.SettleJournalAsync();
+        for (int epoch = 0; epoch < 3; epoch++)
+            await AdvanceAsync(operators);
+        await operators.Founder.Services.PruneAsync();
     }
 
     /// <summary>Puts an older copy of the founder back, and lets the follower go back to it with its beginning.</summary>
