@@ -115,7 +115,7 @@ internal interface ILedgerJournal : IAsyncDisposable
     /// </summary>
     /// <param name="first">
     /// The first record to keep, at position 2 or later. If the journal has not reached it, the caller must be the writer, and the journal
-    /// continues with this record. If it is the first record already, only the frames are replaced.
+    /// continues with this record. If it is the first record already, only the frames are replaced. A database keeps its own.
     /// </param>
     /// <param name="frames">
     /// The beginning. Each frame is valid only until the next is requested. The sequence may read this journal and its old beginning.
