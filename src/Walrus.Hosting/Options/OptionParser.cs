@@ -58,8 +58,6 @@ internal sealed class OptionParser(IConfiguration configuration)
             MoreLedgerUrls = Get(OptionTable.Ledger)?[1..] ?? [],
             FollowsAnyClock = Get(OptionTable.Dev) == true,
             Peers = Get(OptionTable.Peers),
-            EventLogSize = Get(OptionTable.EventLogSize),
-            JournalSize = Get(OptionTable.JournalSize),
             RefusesSnapshots = !(Get(OptionTable.JoinFromSnapshot) ?? Get(OptionTable.JournalSize) != JournalLimit.None),
             JoinsFromSnapshot = Get(OptionTable.JoinFromSnapshot) ?? (roles == ServerRoles.Node || Get(OptionTable.Ledger) is null),
             ClockCatchUp = Get(OptionTable.ClockCatchUp),
@@ -102,6 +100,8 @@ internal sealed class OptionParser(IConfiguration configuration)
     private ServerOptions AddProcessSettings(ServerOptions options) => options with
     {
         Memory = Get(OptionTable.Memory),
+        EventLogSize = Get(OptionTable.EventLogSize),
+        JournalSize = Get(OptionTable.JournalSize),
         Drain = Get(OptionTable.Drain),
         TracesAll = Get(OptionTable.TraceAll),
         NotifyUrl = Get(OptionTable.NotifyUrl),

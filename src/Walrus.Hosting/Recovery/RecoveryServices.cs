@@ -48,7 +48,8 @@ internal static class RecoveryServices
 
         parts.S3?.Setup.HasRecoveryCopies = !options.IsCluster;
         services.AddSingleton(provider => new CopySource(
-            options.DataFolder, parts.Journal, parts.Checkpoints, provider.GetRequiredService<RecoveryLimits>(), parts.Clock.Underlying)
+            options.DataFolder, parts.Journal, parts.Founding, parts.Checkpoints, provider.GetRequiredService<RecoveryLimits>(),
+            parts.Clock.Underlying)
         {
             Founding = parts.SealedFounding,
             NoKeysOnDisks = !options.KeepsKeysOnDisks,

@@ -1,6 +1,8 @@
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Stores;
+using Walrus.Runtime.Replication;
+using Walrus.Runtime.Replication.Pruning;
 using Walrus.Storage.Checkpoints;
 using Walrus.Storage.Journals;
 
@@ -8,7 +10,7 @@ namespace Walrus.Hosting.Recovery.Copies;
 
 /// <summary>The original data that a process writes into its recovery copies.</summary>
 internal sealed class CopySource(
-    string data, ILedgerJournal journal, ICheckpointStore checkpoints, RecoveryLimits limits, TimeProvider time)
+    string data, ILedgerJournal journal, LedgerFounding founding, ICheckpointStore checkpoints, RecoveryLimits limits, TimeProvider time)
 {
     public ILedgerJournal Journal => journal;
 
@@ -34,4 +36,20 @@ internal sealed class CopySource(
     public RecoveryLimits Limits => limits;
 
     public TimeProvider Time => time;
+
+    /// <summary>
+    /// Verifies the journal's beginning from the genesis, and returns its first record. A copy drops its own blocks for that beginning,
+    /// which anybody who can write to a cluster's database could have replaced.
+    /// </summary>
+    /// <exception cref="Core.ProtocolException">The beginning is not what the committees have signed.</exception>
+    public async Task<JournalRecord> VerifyBeginningAsync(long first, CancellationToken cancellationToken)
+    {
+        JournalRecord record = await journal.FindAsync(first, cancellationToken)
+            ?? throw new IOException($"The ledger's journal no longer has record {first}.");
+        var beginning = await JournalBeginning.ReadAsync(record, journal.ReadBeginningAsync(first, cancellationToken), cancellationToken);
+
+        // The frames are checked as they are read.
+        await Task.Run(() => beginning.ReadVerified(founding, cancellationToken).Last(), cancellationToken);
+        return record;
+    }
 }

@@ -69,8 +69,7 @@ internal sealed class CopyWriter(
     /// <param name="cancellationToken">Leaves the copy as it was.</param>
     public async Task CopyBeginningAsync(long first, Func<int, ValueTask> copied, CancellationToken cancellationToken)
     {
-        JournalRecord record = await source.Journal.FindAsync(first, cancellationToken)
-            ?? throw new IOException($"The ledger's journal no longer has record {first}.");
+        JournalRecord record = await source.VerifyBeginningAsync(first, cancellationToken);
         disk.RequireMounted();
         await journal.BeginAtAsync(record, ReadAsync(), cancellationToken);
 

@@ -3,13 +3,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Json;
 using Walrus.Client.Ledger;
+using Walrus.Core;
 using Walrus.Core.Bcs;
 using Walrus.Hosting.Files;
 using Walrus.Hosting.Health;
 using Walrus.Hosting.Journals;
+using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Stores;
 using Walrus.Ledger.Blocks;
-using Walrus.Network.Support.Server;
 using Walrus.Node.Healing;
 using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.History;
@@ -140,6 +141,7 @@ public sealed class JournalPruningTests : IAsyncDisposable
             await AdvanceAsync();
         await _site.Services.PruneAsync();
         await PruningChecks.WaitForPrunedCopiesAsync(_site.Data, Copies);
+        await AssertCopiesRefuseForgedBeginningAsync();
 
         PruningChecks.DamageNewest(Data.Ledger, "*.beginning");
         Assert.True(await FindsDamageAsync());
@@ -156,6 +158,22 @@ public sealed class JournalPruningTests : IAsyncDisposable
                 NullLogger<LedgerScrub>.Instance).StepAsync(Cancel);
             return health.Check().Any(static problem => problem.Reason.Contains(BeginningFile.Suffix, StringComparison.Ordinal));
         }
+    }
+
+    private async Task AssertCopiesRefuseForgedBeginningAsync()
+    {
+        CopySource real = _site.Services.GetRequiredService<CopySource>();
+        long first = await real.Journal.GetFirstAsync(Cancel);
+        JournalRecord record = await real.VerifyBeginningAsync(first, Cancel);
+        List<byte[]> frames = await real.Journal.ReadBeginningAsync(first, Cancel).Select(static it => it.ToArray()).ToListAsync(Cancel);
+        frames[^1][^1] ^= 1;
+
+        LedgerFounding founding = _site.Services.GetRequiredService<LedgerFounding>();
+        await using MemoryLedgerJournal forged = new();
+        await founding.FoundAsync(forged, Cancel);
+        await forged.BeginAtAsync(record, frames.Select(static frame => (ReadOnlyMemory<byte>)frame).ToAsyncEnumerable(), Cancel);
+        CopySource source = new(_site.Data, forged, founding, real.Checkpoints, real.Limits, real.Time);
+        await Assert.ThrowsAnyAsync<ProtocolException>(() => source.VerifyBeginningAsync(first, Cancel));
     }
 
     private async Task FoundAsync(string[] options)

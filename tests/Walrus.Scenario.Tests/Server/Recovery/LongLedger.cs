@@ -34,7 +34,7 @@ internal sealed class LongLedger : IAsyncDisposable
     {
         _journal = new LocalLedgerJournal(Path.Combine(data, "ledger"));
         _checkpoints = new LocalCheckpointStore(Path.Combine(data, "checkpoints"));
-        _source = new CopySource(data, _journal, _checkpoints, limits, TimeProvider.System);
+        _source = new CopySource(data, _journal, Founding, _checkpoints, limits, TimeProvider.System);
         Directory.CreateDirectory(disk);
         _disk = new RecoveryDisk(disk, disk: null, LocalHardware.Instance) { Device = "", IsEligible = true };
     }
