@@ -60,7 +60,8 @@ internal sealed class Compiled
     public Compiled(string commands)
         : this(
             CSharpCompilation.Create(
-                "ledger", [Parse(Ledger), Parse(Usings + commands)], References,
+                // Under this name, the code sees the internal types of Walrus.Core, as the real ledger does.
+                "Walrus.Ledger", [Parse(Ledger), Parse(Usings + commands)], References,
                 new(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable)),
             CSharpGeneratorDriver.Create(
                 [new RecordGenerator().AsSourceGenerator()],

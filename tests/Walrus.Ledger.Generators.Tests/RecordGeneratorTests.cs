@@ -47,8 +47,8 @@ public sealed class RecordGeneratorTests
     public void Every_supported_field_compiles() => Assert.Empty(new Compiled("""
         [Command(0)] public sealed partial record Nothing : Command;
         [Command(1)] public sealed partial record Plain(byte A, ushort B, uint C, ulong D, bool E, string F, Bytes32 G, Epoch H, ShardIndex I) : Command;
-        [Command(2)] public sealed partial record Known(ObjectId ObjectId, Certificate Certificate, ObjectId? Maybe, ulong? Amount) : Command;
-        [Command(3)] public sealed partial record Arrays(
+        [Command(2)] internal sealed partial record Known(ObjectId ObjectId, Certificate Certificate, ObjectId? Maybe, ulong? Amount) : Command;
+        [Command(3)] internal sealed partial record Arrays(
             ImmutableArray<ulong> A, ImmutableArray<ObjectId> B, ImmutableArray<Bytes32> C, ImmutableArray<Epoch> D, ReadOnlyMemory<byte> E,
             [FixedLength(96)] ReadOnlyMemory<byte> F, byte G, Certificate H, string I) : Command;
         """).Errors);
@@ -57,8 +57,8 @@ public sealed class RecordGeneratorTests
     public void A_standalone_record_can_be_a_field_of_another_record() => Assert.Empty(new Compiled("""
         [BcsRecord] public readonly partial record struct Share(ObjectId Node, ulong Amount) : IBcs<Share>;
         [BcsRecord] public readonly partial record struct Shares(ImmutableArray<Share> All) : IBcs<Shares>;
-        [BcsRecord] public sealed partial record Batch(ImmutableArray<Share> Shares, Certificate Certificate) : IBcs<Batch>;
-        [Command(1)] public sealed partial record Pay(Batch Batch) : Command;
+        [BcsRecord] internal sealed partial record Batch(ImmutableArray<Share> Shares, Certificate Certificate) : IBcs<Batch>;
+        [Command(1)] internal sealed partial record Pay(Batch Batch) : Command;
         """).Errors);
 
     [Theory]
