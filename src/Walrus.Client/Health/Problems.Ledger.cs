@@ -89,7 +89,7 @@ internal static partial class Problems
         Title = new("The server is catching up with the ledger", "The server was catching up with the ledger"),
         Cause = "The committee orders the ledger, and is ahead of this process. The reason says how far.",
         Remedy = "Wait. If it makes no progress, check the server's network and its disk, and that some operator has the blocks.",
-        Manual = "run/following.md#start-from-a-snapshot",
+        Manual = "run/operators.md#start-from-a-snapshot",
         Stops = ListenerRoles.Gateway | ListenerRoles.S3,
         Hinders = NodeDuties.Votes | NodeDuties.Uploads,
     };
@@ -135,7 +135,7 @@ internal static partial class Problems
     {
         Title = new("High fees are holding up transactions", "High fees were holding up transactions"),
         Cause = "In the last minute, the process delayed or refused a transaction because of [high "
-            + "fees](../run/spending.md#the-fee-budget).",
+            + "fees](../run/operators.md#the-fee-budget).",
         Remedy = "Vote for a higher target with the command in the log, or raise `--fee-budget`.",
     };
 }

@@ -34,7 +34,7 @@ internal static partial class Problems
     public static readonly ProblemKind S3RefillOff = new("s3_refill_off", Risk.WeakensProtection)
     {
         Title = new("S3's account gets no refills", "S3's account got no refills"),
-        Cause = "The treasury's key file is damaged or unreadable, so the account gets no [refills](../run/spending.md#refills-for-s3).",
+        Cause = "The treasury's key file is damaged or unreadable, so the account gets no [refills](../run/operators.md#refills-for-s3).",
         Remedy = "Restore the treasury's key file, or set `--s3-refill 0` and fund the account yourself. Then restart. Objects expire "
             + "once the account is empty.",
         Reporter = "S3",
@@ -113,7 +113,7 @@ internal static partial class Problems
     public static readonly ProblemKind S3NetworkFull = new("s3_network_full", Risk.FailsRequests)
     {
         Title = new("The server is full", "The server was full"),
-        Cause = "An upload found no [room](s3.md#room), or the reserve is gone.",
+        Cause = "An upload found no [room](../internals/s3.md#free-capacity), or the reserve is gone.",
         Remedy = "Delete as many objects, or add as much capacity, as the log says.",
         Reporter = "S3",
     };
@@ -121,7 +121,7 @@ internal static partial class Problems
     public static readonly ProblemKind S3DisksFull = new("s3_disks_full", Risk.WeakensProtection)
     {
         Title = new("The disks are too full for a snapshot of S3's names", "The disks were too full for a snapshot of S3's names"),
-        Cause = "[Full disks](s3.md#full-disks) leave no room for a snapshot, so the last one names objects whose space was freed.",
+        Cause = "[Full disks](../internals/s3.md#full-disks) leave no room for a snapshot, so the last one names objects whose space was freed.",
         Remedy = "Delete more objects, or free some space on the disks.",
         Reporter = "S3",
     };

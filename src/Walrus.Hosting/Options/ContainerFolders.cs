@@ -11,7 +11,7 @@ internal sealed class ContainerFolders(ServedFolder home, Func<string, Mount> fi
 {
     // The steps depend on that container's user and on the number of disks.
     private const string SeeUpgrade =
-        "Copy the folder out with `docker cp`, as docs/run/containers.md says under \"Upgrade a container of release 1.5\".";
+        "Copy the folder out with `docker cp`, as docs/run/upgrade.md says under \"Upgrade a container of release 1.5\".";
 
     /// <summary>The folders of this process, or null if it does not run in the image.</summary>
     public static ContainerFolders? OfProcess =>

@@ -2,7 +2,7 @@ namespace Walrus.Storage.Postgres;
 
 /// <summary>
 /// The settings that every session sets for itself, so that those of the server, the database or the role cannot change its results.
-/// docs/run/database.md lists them, and those that a session cannot set.
+/// docs/run/database.md lists those that a session cannot set.
 /// </summary>
 internal static class PostgresSettings
 {

@@ -37,6 +37,10 @@ public sealed partial class HttpPageTests
         StringBuilder pasted = new(Terminal);
         foreach (Match example in Fence().Matches(page[..page.IndexOf(WithSecret, StringComparison.Ordinal)]))
             pasted.AppendLine(await PasteAsync(example.Groups["language"].Value, example.Groups["text"].Value, files.Path));
+        // The output of curl does not end its line.
+        pasted.AppendLine("echo");
+        foreach (string language in new[] { "mjs", "py", "cs" })
+            pasted.AppendLine(await PasteAsync(language, Repository.Read($"samples/Http/store.{language}"), files.Path));
         string said = await RunAsync(pasted.Replace(Address, server.Gateway.BaseAddress!.ToString().TrimEnd('/')).ToString(), files.Path);
         Assert.Equal(3, Regex.Count(said, $"^[\\w-]{{43}} {PhotoBytes}\r?$", RegexOptions.Multiline));
         byte[] photo = await ReadAsync("photo.jpg");

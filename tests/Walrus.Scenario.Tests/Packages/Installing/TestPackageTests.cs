@@ -112,6 +112,7 @@ public sealed class TestPackageTests(ITestOutputHelper output) : IDisposable
             <Using Include="Amazon.S3;Walrus.Core.Identifiers" />
             """);
         File.WriteAllText(_user["Tests/Grains.cs"], Repository.Read("tests/Walrus.Scenario.Tests/Packages/Testing/ApplicationGrains.cs"));
+        File.WriteAllText(_user["Tests/MoreFaultTests.cs"], Repository.Read("samples/Testing/MoreFaultTests.cs"));
         foreach (int example in new[] { 0, 1, 2, 4 })
             File.WriteAllText(_user[$"Tests/Example{example}.cs"], UserFolder.Example("use/testing.md", example));
     }

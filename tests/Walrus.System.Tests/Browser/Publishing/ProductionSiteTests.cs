@@ -55,7 +55,8 @@ public sealed class ProductionSiteTests(Browser browser, ProxiedServer server) :
         await ServerProcess.RunAsync(python, script, dataset);
         (Uri url, Uri gatewayUrl) = await server.PublishAsync(dataset, site: "dataset");
 
-        string recipe = string.Concat(ProxiedServer.CodeOf("docs/use/publishing.md", "python"));
+        string recipe = string.Concat(ProxiedServer.CodeOf("docs/use/publishing.md", "python"))
+            + Repository.Read("samples/Datasets/read_parquet.py");
         string output = await ServerProcess.RunAsync(python, script, dataset, gatewayUrl.AbsoluteUri, url.AbsoluteUri, recipe);
         Assert.Contains("equal to the disk", output, StringComparison.Ordinal);
     }

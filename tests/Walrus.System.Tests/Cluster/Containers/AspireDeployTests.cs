@@ -10,13 +10,13 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Walrus.System.Tests.Cluster.Containers;
 
-/// <summary>Deploys as <c>docs/run/deploy.md</c> says, and uses what the deployment prints.</summary>
+/// <summary>Deploys as <c>docs/run/kubernetes.md</c> says, and uses what the deployment prints.</summary>
 [Suite(Suite.Containers)]
 [Needs(Tool.Containers, Tool.Chromium)]
 [Collection(nameof(LabCollection))]
 public sealed partial class AspireDeployTests(Lab lab, LabKubernetes cluster) : IClassFixture<LabKubernetes>, IAsyncDisposable
 {
-    private const string Page = "run/deploy.md";
+    private const string Page = "run/kubernetes.md";
     private const string ReadSecrets = "get secret walrus walrus-access -o yaml";
 
     // The chart asks for 3.5 processors, and the lab may have only two.

@@ -1,4 +1,5 @@
 using Walrus.Support.Servers;
+using Walrus.System.Tests.Cluster.Pages;
 using static Walrus.System.Tests.Cluster.Containers.DockerHost;
 
 namespace Walrus.System.Tests.Cluster.Containers;
@@ -153,7 +154,8 @@ public sealed class DockerTests(Lab lab) : IAsyncLifetime
         string refusal = await _host.RefuseAsync($"--user {user} -v walrus:/data walrus-server serve /data");
         Assert.Contains("docker cp", refusal, StringComparison.Ordinal);
         string start = Start.Replace("--name walrus", $"--name walrus --user {user}", StringComparison.Ordinal);
-        await _host.RunAsync($"{Manual("Upgrade a container of release 1.5")}docker rm walrus-1.5\n{start}");
+        string rescue = ManualPage.Commands("run/upgrade.md", "Upgrade a container of release 1.5");
+        await _host.RunAsync($"{rescue}docker rm walrus-1.5\n{start}");
 
         await _host.AssertHasPhotoAsync(Exec);
     }
