@@ -13,6 +13,8 @@ namespace Aspire.Hosting;
 /// An ordinary health check cannot do both, because <c>WaitFor</c> would wait until the check is Healthy, although a Degraded network
 /// still reads and writes. Without such a check, <c>WaitFor</c> waits only for the handlers of the resource's ready event. This class
 /// therefore publishes its own health report, and delays that event.
+/// Aspire remembers the first ready event, so this class itself holds services back during a restart. If a user adds a health check to the
+/// resource, <c>WaitFor</c> waits for Healthy again.
 /// </remarks>
 internal sealed class HealthMonitor
 {

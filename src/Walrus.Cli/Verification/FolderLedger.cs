@@ -15,6 +15,10 @@ using Walrus.Storage.Journals;
 namespace Walrus.Cli.Verification;
 
 /// <summary>Verifies a ledger in a server's data folder. It takes no lock and changes nothing, so the server may be running.</summary>
+/// <remarks>
+/// The command reads the journal itself, because a check by the server proves nothing to a user who distrusts it. It uses the server's
+/// reader, so that the format is defined only once.
+/// </remarks>
 internal static class FolderLedger
 {
     private const string JournalFolder = "ledger";

@@ -16,6 +16,10 @@ internal interface IInProcessNodes
 /// <summary>
 /// A node in this process. Its methods return null on any failure, and the caller repeats the request over HTTP to get the error.
 /// </summary>
+/// <remarks>
+/// The node's HTTP metrics do not count these calls. Only a share of up to 2 MiB is stored this way. Larger ones would be about as fast,
+/// but their copies would add 100 MB to the peak memory.
+/// </remarks>
 internal interface IInProcessNode
 {
     /// <summary>

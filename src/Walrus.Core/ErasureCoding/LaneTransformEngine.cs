@@ -113,7 +113,8 @@ internal sealed unsafe partial class LaneTransformEngine<TVector, TLane, TSubfie
     private void EvaluateWhole(byte* source, byte* target, PlaneLayout layout, int size, int first, int end, int delta)
     {
         // Compare the size with 1 instead of comparing its logarithm with 0. The JIT miscompiles the logarithm comparison on processors
-        // without LZCNT (decision 0011).
+        // without LZCNT, which yields wrong parity symbols (https://github.com/dotnet/runtime/issues/133783). DOTNET_EnableAVX2=0 hides
+        // LZCNT too, and dynamic PGO makes the fault likely. Nothing in the codec may compare a logarithm or a count of zeros with 0.
         if (size == 1)
         {
             if (source != target)

@@ -13,6 +13,10 @@ namespace Walrus.Dashboard.SignIn;
 /// Provides the data protection key for session cookies. The key is derived from the sign-in secret, so sessions survive a restart and work
 /// on every dashboard with the same options, without shared storage.
 /// </summary>
+/// <remarks>
+/// A key ring in the database would not do: a single server has none, and a changed token would not end the sessions. The cost is that one
+/// viewer's session cannot be ended at all dashboards. Blazor's own key stays random, because every viewer knows the token.
+/// </remarks>
 internal sealed class SessionKeys : IXmlRepository, IDisposable
 {
     private readonly byte[] _material;

@@ -24,7 +24,10 @@ internal sealed record DataFolder(string Root)
     /// <summary>The folder refuses <c>--dev true</c>. A start or a restore sets this marker or the next, and clears the other.</summary>
     public Marker ForProduction => new(Of("for-production"));
 
-    /// <summary>A start without <c>--dev</c> may be for development.</summary>
+    /// <summary>
+    /// A start without <c>--dev</c> may be for development. The folder remembers its mode, because a server that guessed at each start
+    /// would hand out its root key after one forgotten option. A folder that has lost its marker counts as production.
+    /// </summary>
     public Marker ForDevelopment => new(Of("for-development"));
 
     /// <summary>The time of the last restore that a start has handled. A start writes it.</summary>

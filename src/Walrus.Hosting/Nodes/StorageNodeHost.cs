@@ -32,6 +32,12 @@ namespace Walrus.Hosting.Nodes;
 /// Hosts the HTTP API of one storage node as a separate web application inside the process. For both clients and peers, a node is stopped
 /// when its listener is closed (interfaces 4).
 /// </summary>
+/// <remarks>
+/// One web application with many listeners could not close a single one, so a stopped node would not refuse connections as a dead machine
+/// does. A process for each node would take about 100 MB. The store and the keys belong to the process's host, and outlive the web
+/// application. So do the meter factory and the loggers: with separate meter factories, stopping one listener would end the others' metric
+/// streams of the same name.
+/// </remarks>
 internal sealed class StorageNodeHost(HostedNode hosted, IServiceProvider services) : IAsyncDisposable
 {
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(2);

@@ -76,7 +76,10 @@ internal sealed partial record SelfSignedCertificate(string[] Names, DateTimeOff
         return Uri.CheckHostName(host) == UriHostNameType.Dns || (IPAddress.TryParse(name, out IPAddress? ip) && $"{ip}" == name);
     }
 
-    /// <summary>Makes an authority without name constraints, because it must be able to sign for names that are added later.</summary>
+    /// <summary>
+    /// Makes an authority without name constraints, because it must be able to sign for names that are added later. A plain self-signed
+    /// certificate could not gain a name or be renewed without cutting off the applications that trust it.
+    /// </summary>
     private static SelfSignedCertificate CreateAuthority(string[] names, DateTimeOffset now)
     {
         using ECDsa signer = ECDsa.Create(ECCurve.NamedCurves.nistP256), key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -9,6 +9,9 @@ using Walrus.S3;
 namespace Walrus.Hosting.Serving;
 
 /// <summary>The settings that <c>walrus serve</c> saves in its data folder. They may contain secrets.</summary>
+/// <remarks>
+/// They are saved in the key folder, so backups and the disks' shares of the keys include them, and a recovered server starts as before.
+/// </remarks>
 /// <param name="Disks">The full paths of the disks.</param>
 /// <param name="Options">The server options that the operator has given, by their names without dashes.</param>
 internal sealed record ServeSettings(string[] Disks, SortedDictionary<string, string> Options)

@@ -6,6 +6,9 @@ namespace Walrus.Hosting.Silos;
 /// Serializes writes to a grain storage whose database allows only one writer. Otherwise a second writer would find the SQLite file locked,
 /// and the provider would block a thread pool thread for 100 ms or more.
 /// </summary>
+/// <remarks>
+/// Reads do not wait. PostgreSQL and Redis allow many writers, and need no queue.
+/// </remarks>
 internal sealed class OneWriterGrainStorage(IGrainStorage storage) : IGrainStorage, ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private readonly SemaphoreSlim _lock = new(1);

@@ -10,6 +10,10 @@ namespace Walrus.Hosting.Tls;
 /// TLS for calls within a cluster: from the dashboard to S3, and between gateways. These calls use IP addresses, which the operator's
 /// certificate rarely covers. Callers therefore request and pin a certificate that the process generates at startup.
 /// </summary>
+/// <remarks>
+/// The fingerprint is in the silo's metadata. Internal calls therefore need no authority, and survive the expiry or renewal of the
+/// operator's certificate.
+/// </remarks>
 internal sealed class InternalTls
 {
     /// <summary>The server name with which a caller requests this certificate.</summary>

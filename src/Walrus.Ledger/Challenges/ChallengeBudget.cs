@@ -9,6 +9,11 @@ internal readonly record struct RoundPlan(int Windows, ulong AllowedMs);
 /// Chooses a challenge round's sample size and deadline from the number of bytes that the largest member has to read (proof of storage
 /// 1.1). The constants in this class are ledger rules, so changing them requires a new feature.
 /// </summary>
+/// <remarks>
+/// A deadline from the average blob size would not do: one large blob among millions of tiny ones would fail every node that has a hard
+/// disk. Only the last round allows a seek for each sliver, so that the first keeps a large sample. The cost is that a cheater who waits
+/// for the last round gets a smaller one.
+/// </remarks>
 /// <param name="schedule">The epoch's schedule. Its settings must include a disk speed.</param>
 /// <param name="weight">The shard count of the largest member.</param>
 internal sealed class ChallengeBudget(ChallengeSchedule schedule, int weight)

@@ -23,7 +23,7 @@ internal sealed partial class BundleTransfer(
     FormerOwners owners, StorageNodeClients clients, BlobReader reader, RecoveryTally tally, NetworkClock clock,
     ILogger<BundleTransfer> logger)
 {
-    // Recovery yields the same slivers with only slightly more traffic, so the timeout for a slow source is short (decision 0008).
+    // Recovery yields the same slivers with only slightly more traffic, so the timeout for a slow source is short.
     private static readonly TimeSpan BundleTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>

@@ -42,6 +42,9 @@ internal interface IConsensusIo
 /// Runs consensus for this process (consensus 2). Each iteration passes events to all local voters, syncs their records together, and then
 /// executes their outputs. The loop has no threads or timers of its own, so a simulator can run it.
 /// </summary>
+/// <remarks>
+/// Asynchronous code under a deterministic scheduler would not do, because the base library moves continuations to the thread pool.
+/// </remarks>
 internal sealed class ConsensusLoop(
     LoopEvents events, IConsensusIo io, LocalVoters voters, HeightWriter heights, TransactionPool pool, TransactionForwarder forwarder,
     DecisionFetcher fetcher, ConsensusMonitor monitor, LedgerReplica replica, NetworkClock clock)

@@ -17,6 +17,8 @@ namespace Walrus.S3.Content;
 /// <item><c>MoveWriter</c> may take a snapshot to free space.</item>
 /// <item><c>CatalogSnapshots</c> frees space by deleting blobs, and stores nothing to do so.</item>
 /// </list>
+/// Space is freed for each blob and not for a whole request, because a blob's size is known only after batching, and a request body cannot
+/// be read again for a retry.
 /// </remarks>
 internal abstract class BlobWriter(BlobNetwork network, StoreBudget budget, ColumnStores columns)
 {

@@ -50,7 +50,8 @@ internal sealed class ContentStore(
         StorePlan plan = new(StorePurpose.Upload, encoding) { LockedEpoch = lockedEpoch, IsEncrypted = encrypts };
         StoreBudget.Admission admission = await budget.AdmitAsync(length, plan, bucket.IsPublic);
 
-        // A balanced blob is deletable at first, so that it can fall back to a full one.
+        // A balanced blob is deletable at first, so that it can fall back to a full one. A permanent registration could not be
+        // given up.
         Target target = lockedEpoch is not null && encoding == BucketEncoding.Balanced
             ? new(bucket, plan with { LockedEpoch = null }) { LockedAfterStore = lockedEpoch }
             : new(bucket, plan);

@@ -14,6 +14,10 @@ namespace Walrus.S3.Maintenance;
 /// Deletes blobs that are no longer needed. After a restore, the catalog may list a needed blob as unused. Each blob is therefore checked
 /// again, in the database transaction that marks it for deletion. Each method returns the number of blobs checked.
 /// </summary>
+/// <remarks>
+/// The check covers the extents, the holds, the snapshot chain on the ledger, and the other rows with the same blob id. A blob that is
+/// still needed gets a corrected row, and is renewed.
+/// </remarks>
 internal sealed class BlobDeleter(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex snapshots, HoldRecovery holds, BlobReuse reuse)
 {

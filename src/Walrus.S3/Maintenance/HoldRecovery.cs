@@ -12,6 +12,10 @@ namespace Walrus.S3.Maintenance;
 /// Recovers backup holds after a restore. A hold prevents the deletion of the blobs that a backup needs. A catalog that is restored from an
 /// older backup lacks the holds of newer backups, so those backups could otherwise become unusable.
 /// </summary>
+/// <remarks>
+/// A hold normally lists only the blobs whose files may move, so that deleting a large object frees its space. After a restore of older
+/// metadata, the later holds are extended to all other blobs. They then also keep objects that were stored after the last backup.
+/// </remarks>
 internal sealed partial class HoldRecovery(
     CatalogDatabase catalog, BlobAccount account, SnapshotIndex index, SnapshotReader reader, NetworkClock clock,
     ILogger<HoldRecovery> logger)

@@ -15,6 +15,9 @@ namespace Walrus.S3.Maintenance;
 /// lock's date, and a record of the lock is certified. A request does this before it responds, and maintenance finishes the work after a
 /// failure.
 /// </summary>
+/// <remarks>
+/// A lock that is set later never moves a balanced blob, because earlier backups rely on it. Such a lock waits for absent nodes.
+/// </remarks>
 internal sealed class VersionLocker(
     CatalogDatabase catalog, BlobAccount account, BlobNetwork network, PermanentBlobs permanent, LockTerms terms, RecordWriter records,
     BlobSizes sizes, ExtentMover mover, ObjectMaintenance objects, ContentReader reader, StoreBudget budget, BlobWriter writer,

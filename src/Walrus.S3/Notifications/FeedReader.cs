@@ -35,6 +35,10 @@ internal sealed class FeedPage(CatalogDatabase catalog)
 /// Reads the event feed once for all listeners of a process, and caches the last few pages. If a slow listener needs a page that is no
 /// longer cached, the page is read again. A slow listener therefore uses little memory and does not delay other listeners.
 /// </summary>
+/// <remarks>
+/// Each process polls the feed, so a listener hears of a change up to 0.15 s late. Orleans streams would need a subscription protocol, and
+/// would not order the changes of two gateways.
+/// </remarks>
 internal sealed class FeedReader(CatalogDatabase catalog, ICommitLog commits, TimeProvider time)
 {
     private const int PageSize = 500, MaxPages = 8;

@@ -23,7 +23,10 @@ internal interface IWebhookGrain : IGrainWithStringKey
 /// Makes one process at a time deliver to a webhook. Different keys are sent in parallel. A key's next event is sent only after the
 /// previous one has been removed from the catalog, so a crash can repeat an event, but cannot lose or reorder it.
 /// </summary>
-/// <remarks>The grain activates on the caller's silo, because only processes with the role s3 have the database and the URL.</remarks>
+/// <remarks>
+/// The grain activates on the caller's silo, because only processes with the role s3 have the database and the URL. If a process that has
+/// been declared dead still has a request in flight, that repetition can arrive after a newer event. Its sequencer reveals this.
+/// </remarks>
 [PreferLocalPlacement]
 [WalrusGrain("webhook")]
 internal sealed class WebhookGrain(

@@ -9,6 +9,10 @@ namespace Walrus.Gateway.Keeper.Work;
 /// blob does not have to expire when gas is expensive. However, the escrow never pays for past days, so the keeper limits the credit. Times
 /// are Unix seconds.
 /// </summary>
+/// <remarks>
+/// Each endowment has its own limit, the price of one claim's gas, which follows from the chain and the ledger and needs no stored state.
+/// Strangers could use up one budget for all endowments, and the blobs of paying owners would then expire.
+/// </remarks>
 /// <param name="EpochMs">The length of an epoch.</param>
 /// <param name="StorageCost">The cost of storing the blobs for one epoch, in the endowment's token.</param>
 /// <param name="FeeCost">The ledger fees for one renewal, in the endowment's token.</param>

@@ -5,6 +5,12 @@ using Microsoft.AspNetCore.Connections;
 namespace Walrus.Hosting.Transport.Memory;
 
 /// <summary>Listeners that clients in the same process reach through memory, without system calls or copies of large requests.</summary>
+/// <remarks>
+/// Loopback sockets would take an eighth of an upload's CPU time, and copies through a pipe another eighth. A connector tries these
+/// listeners first, and falls back to TCP. Both paths use the same HTTP server and client, so limits, timeouts, faults and metrics are the
+/// same. Direct calls cannot replace the listeners, because every other request would then need TLS, and a public address that the machine
+/// itself can reach.
+/// </remarks>
 internal sealed class MemoryListeners : IConnectionListenerFactory, IConnectionListenerFactorySelector
 {
     private readonly ConcurrentDictionary<string, MemoryListener> _open = new(StringComparer.OrdinalIgnoreCase);

@@ -7,6 +7,11 @@ using System.Text.Json.Nodes;
 namespace Walrus.Runtime.Http.OpenApi;
 
 /// <summary>Describes an HTTP API as an OpenAPI document, for code generators and for the API reference page.</summary>
+/// <remarks>
+/// Microsoft.AspNetCore.OpenApi does not fit. It reads the parameters of handlers, but ours parse the request themselves, in order to
+/// refuse unknown and repeated parameters. Its build step also starts the application, which here is a network. Because a description is
+/// separate from its handler, tests compare the documents with the routes and with every response.
+/// </remarks>
 /// <param name="Title">The name of the API.</param>
 /// <param name="Description">The purpose of the API, in a few sentences.</param>
 /// <param name="Sections">The operations, grouped by subject.</param>

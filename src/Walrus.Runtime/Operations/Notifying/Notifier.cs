@@ -13,8 +13,13 @@ namespace Walrus.Runtime.Operations.Notifying;
 /// <summary>
 /// Tells the receiver of <c>--notify-url</c> when an incident of the cluster begins or ends. It needs no database. Every process with
 /// the URL asks the others for their incidents and their books. The oldest gateway that responds sends, and the others copy its book, so
-/// that they can take over. See docs/decisions/0074-the-oldest-gateway-sends-messages.md.
+/// that they can take over.
 /// </summary>
+/// <remarks>
+/// A grain or S3's webhook queue would depend on the database, whose outage is one of the incidents. If each process sent its own messages,
+/// every gateway would report one dead node. A sender that stops within five seconds of a message may have it repeated by the next. If only
+/// the sender cannot reach the receiver, no other gateway steps in, and the status says that messages fail.
+/// </remarks>
 internal sealed partial class Notifier(
     NotifySettings settings, NoticeTimes times, NoticeBook book, NoticeFile file, MessageSender sender, NetworkSurvey survey,
     ProcessIdentity identity, NetworkClock clock, RestoreHold restore, IHostApplicationLifetime lifetime, ILogger<Notifier> logger) : IJob

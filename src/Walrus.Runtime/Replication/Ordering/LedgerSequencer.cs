@@ -10,6 +10,9 @@ using Walrus.Runtime.Replication.Replica;
 namespace Walrus.Runtime.Replication.Ordering;
 
 /// <summary>Turns this operator's transactions into blocks for its <see cref="JournalWriter"/>.</summary>
+/// <remarks>
+/// A follower is not a block source. It uses the same writer, but must catch up before the actors start, so no grain can host it.
+/// </remarks>
 internal interface IBlockSource
 {
     /// <summary>Accepts a transaction with a valid signature, and replies once it is durable or rejected.</summary>

@@ -18,6 +18,10 @@ namespace Walrus.Runtime.Replication.Pool;
 /// in a block, so only the ledger can reject a transaction that has left the pool. Callers must verify signatures first. This class is
 /// thread-safe, and its lock is taken after the replica's.
 /// </summary>
+/// <remarks>
+/// A sole orderer and the committee use the same pool, so each rule against strangers exists once. A sole orderer's pool ends with its
+/// term, because a transaction that outlived it would have passed its payment fence on an old state.
+/// </remarks>
 internal sealed class TransactionPool(LedgerReplica replica, NetworkClock clock, LedgerSequencerOptions options)
 {
     private const int RoomBytes = 64 << 20, RememberedDigests = 100_000;

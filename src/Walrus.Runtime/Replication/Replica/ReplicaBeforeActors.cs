@@ -7,6 +7,10 @@ namespace Walrus.Runtime.Replication.Replica;
 /// Makes a process catch up with the ledger before it hosts actors. Other silos place actors on a silo as soon as it is active, and those
 /// actors and their callers would otherwise wait for a replica that is still catching up.
 /// </summary>
+/// <remarks>
+/// Orleans prefers idle silos, so it would choose exactly this one, and a gateway's transactions with later nonces would time out behind
+/// one such call. If the journal cannot be read, the process still starts, because it can serve slivers.
+/// </remarks>
 internal sealed partial class ReplicaBeforeActors(LedgerReplica replica, ILogger<ReplicaBeforeActors> logger, LedgerCopier? copier = null)
     : ILifecycleParticipant<ISiloLifecycle>
 {

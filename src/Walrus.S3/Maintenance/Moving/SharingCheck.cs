@@ -10,6 +10,12 @@ namespace Walrus.S3.Maintenance.Moving;
 /// have the strongest of their encodings. Buckets with different encodings share extents only after one of them has changed. So each change
 /// is followed by one pass over all names, which gives every shared extent to the right bucket. It resumes after a restart.
 /// </summary>
+/// <remarks>
+/// The catalog has no index from an extent to its objects, because it would slow down every put and delete. A copy between buckets of
+/// different encodings therefore stores its own bytes. What is left to convert is never recorded: it is every blob whose encoding differs
+/// from its bucket's, which also covers fallbacks, restores and puts that overlap a change.
+/// The cost is that an object with a full and a compact copy takes 6 times its size instead of 4.5.
+/// </remarks>
 internal sealed class SharingCheck(CatalogDatabase catalog, ProgressTable saved, BlobSizes sizes, NetworkClock clock)
 {
     private const int PageSize = 200;

@@ -32,6 +32,11 @@ internal enum RequestKind
 /// Checks all actions that a request implies against <see cref="AccessRules"/>, once and before any transaction. Operations receive the
 /// result as a <see cref="Permit"/> and make no checks of their own.
 /// </summary>
+/// <remarks>
+/// Endpoints that check their own rights tend to forget the actions that a header implies. A check inside the write transaction would let a
+/// stranger hold up every bucket, because the stranger chooses what a policy must match. So a transaction only compares: if the object's
+/// ACL, tags or hold decided the answer and have changed since, the request gets 503.
+/// </remarks>
 internal sealed class RequestAccess(CatalogDatabase catalog, RequestBudget budget)
 {
     private const string CustomerAlgorithm = $"{EncryptionHeaders.Own}-customer-algorithm";

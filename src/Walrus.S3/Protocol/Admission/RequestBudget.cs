@@ -10,6 +10,9 @@ namespace Walrus.S3.Protocol.Admission;
 /// Prevents expensive requests from starving others of CPU and memory. Work is measured in steps of about two nanoseconds and charged in
 /// advance. Ordinary requests are free. Anonymous callers have their own budget, and so have presigned URLs and sessions together.
 /// </summary>
+/// <remarks>
+/// A time limit would make the same request pass or fail with the load. A limit for each address would not work behind a proxy.
+/// </remarks>
 internal sealed class RequestBudget : IDisposable
 {
     /// <summary>

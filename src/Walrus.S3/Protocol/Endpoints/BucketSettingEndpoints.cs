@@ -268,7 +268,8 @@ internal sealed class BucketSettingEndpoints(CatalogDatabase catalog, S3Setup se
         string? shown = BucketPolicy.TextOf(request.Bucket);
         bool isUnchanged = shown is not null && JsonNode.DeepEquals(JsonNode.Parse(shown), JsonNode.Parse(text));
 
-        // Reject a Deny statement that can never match, because it would give no protection.
+        // Reject a Deny statement that can never match, because it would give no protection. Such an Allow opens nothing,
+        // and programs send them.
         if (!isUnchanged && policy.FindDeadParts(users).FirstOrDefault(static part => part.Effect == Effect.Deny).Reason is { } dead)
             throw PolicyDocument.Malformed(dead);
 

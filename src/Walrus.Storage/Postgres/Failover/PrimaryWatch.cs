@@ -5,8 +5,13 @@ namespace Walrus.Storage.Postgres.Failover;
 /// <summary>
 /// Follows the primary, whether the connection string names several hosts or one name that moves. It admits each new session, asks each
 /// host for its role again and again, and cuts the sessions with a server that has been replaced or is shutting down.
-/// See docs/decisions/0075-each-process-follows-the-primary.md.
 /// </summary>
+/// <remarks>
+/// Npgsql's own failover tries the hosts in turn while a request waits, forgets a dead host after ten seconds, and takes the first host
+/// that claims to be a primary. This class takes the primary with the latest timeline. Timeouts would not do either: a commit may wait for
+/// a standby as long as it must, and a session that listens for notifications has no timeout.
+/// The cost is a sign-in to each host every three seconds, which PostgreSQL's <c>log_connections</c> shows.
+/// </remarks>
 internal sealed class PrimaryWatch : IDisposable
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);

@@ -9,6 +9,9 @@ namespace Walrus.Storage.Postgres.Failover;
 /// The socket of a session. Npgsql has no public way to end a statement without the server's help: its cancellation opens another
 /// connection, and blocks a thread until that times out. A frozen server's kernel also keeps answering TCP's keepalives.
 /// </summary>
+/// <remarks>
+/// This class reads two private members of Npgsql. A test fails if a new version renames them.
+/// </remarks>
 internal sealed class SessionSocket(NpgsqlConnection open)
 {
     private readonly Socket _socket = SocketOf(ConnectorOf(open));
