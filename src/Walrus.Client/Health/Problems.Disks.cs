@@ -65,7 +65,8 @@ internal static partial class Problems
         Title = new(
             "The nodes have not healed since their disks were replaced",
             "The nodes had not healed since their disks were replaced"),
-        Cause = "The nodes have not healed since a start with `--disks-were-replaced`, so S3 [moves no objects](s3.md#maintenance).",
+        Cause = "The nodes have not healed since a start with `--disks-were-replaced`, so S3 "
+            + "[moves no objects](../internals/s3.md#maintenance).",
         Remedy = "Wait until they have healed, or list the earlier disks too. "
             + "To confirm that those are lost, delete `disks-replaced` in the data folder.",
         Reporter = "node",

@@ -121,7 +121,8 @@ internal static partial class Problems
     public static readonly ProblemKind S3DisksFull = new("s3_disks_full", Risk.WeakensProtection)
     {
         Title = new("The disks are too full for a snapshot of S3's names", "The disks were too full for a snapshot of S3's names"),
-        Cause = "[Full disks](../internals/s3.md#full-disks) leave no room for a snapshot, so the last one names objects whose space was freed.",
+        Cause = "[Full disks](../internals/s3.md#full-disks) leave no room for a snapshot, so the last one names objects whose "
+            + "space was freed.",
         Remedy = "Delete more objects, or free some space on the disks.",
         Reporter = "S3",
     };

@@ -66,7 +66,7 @@ internal sealed record SavedHold(long Id, DateTimeOffset Ends, long Files);
 
 /// <summary>
 /// A backup file that has been verified. It is a ZIP archive whose entry <c>SHA256SUMS</c> covers all others, so standard tools can check
-/// it and extract a key. docs/reference/storage-format.md describes the entries.
+/// it and extract a key. docs/spec/storage-format.md describes the entries.
 /// </summary>
 internal sealed class BackupArchive : IDisposable
 {

@@ -4,7 +4,7 @@ using Walrus.S3.Maintenance.Snapshots;
 
 namespace Walrus.S3.Maintenance;
 
-/// <summary>A task that a <see cref="BucketGrain"/> runs. Each needs a row in docs/reference/s3.md.</summary>
+/// <summary>A task that a <see cref="BucketGrain"/> runs. Each needs a row in docs/internals/s3.md.</summary>
 /// <param name="RunAsync">Does a bounded amount of the work that is due, and returns the number of items done.</param>
 internal sealed record MaintenanceTask(string Name, Func<Task<int>> RunAsync)
 {

@@ -18,7 +18,7 @@ internal sealed record NameLogSummary(ObjectId? Base, long LastSnapshot);
 
 /// <summary>
 /// The catalog's changes since a snapshot, encrypted. Changes are appended in batches, called steps. Each disk copies the new steps at its
-/// own pace, and they are kept only until then. The format is described in <c>docs/reference/storage-format.md</c>.
+/// own pace, and they are kept only until then. The format is described in <c>docs/spec/storage-format.md</c>.
 /// </summary>
 internal sealed class NameLog(string folder, MasterKey key, ObjectId? baseSnapshot) : IDisposable
 {

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Azure.Journals;
 /// <summary>
 /// A journal in append blobs, stored as segments of records with chained checksums. There is no lock. Instead, every append is conditional
 /// on the segment's length, so one of two competing writers gets a conflict, and each segment is sealed before the next is started. The
-/// format is described in <c>docs/reference/storage-format.md</c>.
+/// format is described in <c>docs/spec/storage-format.md</c>.
 /// </summary>
 internal sealed class AzureLedgerJournal : ILedgerJournal
 {

@@ -3,7 +3,7 @@ using Walrus.Storage.Devices;
 
 namespace Walrus.Storage.Bookmarks;
 
-/// <summary>A bookmark in the folder of a sliver store. The bytes are described in <c>docs/reference/storage-format.md</c>.</summary>
+/// <summary>A bookmark in the folder of a sliver store. The bytes are described in <c>docs/spec/storage-format.md</c>.</summary>
 /// <param name="folder">The store's folder. It is not created before the first write.</param>
 internal sealed class LocalLedgerBookmark(string folder) : ILedgerBookmark
 {

@@ -6,7 +6,7 @@ namespace Walrus.Storage.Checkpoints;
 
 /// <summary>
 /// Stores signatures in a folder. Each hand-over has its own file. Checkpoints are written alternately to two files, so that a torn write
-/// loses at most the newest one. The format is described in <c>docs/reference/storage-format.md</c>.
+/// loses at most the newest one. The format is described in <c>docs/spec/storage-format.md</c>.
 /// </summary>
 internal sealed class LocalCheckpointStore : ICheckpointStore
 {

@@ -20,7 +20,7 @@ internal readonly record struct CommitStamp(Guid Generation, long Sequence) : IC
 
 /// <summary>
 /// A record of the commit log, ready to be written to any number of disks. It fills whole pages, so that a torn write cannot
-/// damage an earlier record. The format is described in <c>docs/reference/storage-format.md</c>.
+/// damage an earlier record. The format is described in <c>docs/spec/storage-format.md</c>.
 /// </summary>
 internal sealed class CommitRecord
 {

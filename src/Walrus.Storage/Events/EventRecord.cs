@@ -4,7 +4,7 @@ namespace Walrus.Storage.Events;
 
 /// <summary>
 /// The header of a run in a segment. The layout is <c>magic, length u32, first u64, height u64, count u32, checksum u32 ‖ bytes</c>
-/// (<c>docs/reference/storage-format.md</c>).
+/// (<c>docs/spec/storage-format.md</c>).
 /// </summary>
 internal readonly record struct EventRecord(int Length, ulong First, ulong Height, uint Count, uint Sum)
 {

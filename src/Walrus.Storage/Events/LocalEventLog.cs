@@ -6,7 +6,7 @@ namespace Walrus.Storage.Events;
 
 /// <summary>
 /// An event log that is stored as segment files in a folder. Only the last segment can be torn, because each is synced before the next is
-/// created. The format is described in <c>docs/reference/storage-format.md</c>.
+/// created. The format is described in <c>docs/spec/storage-format.md</c>.
 /// </summary>
 internal sealed class LocalEventLog : ILedgerEventLog
 {

@@ -7,7 +7,7 @@ namespace Walrus.Storage.Journals;
 /// <summary>
 /// A journal that is stored in a folder. The folder contains segment files of records with chained checksums, a lock file, and a file that
 /// records the durable head. A pruned journal also has a file with its beginning. One instance serves all writers and readers of a process,
-/// and other instances can read while it grows. The format is described in <c>docs/reference/storage-format.md</c>.
+/// and other instances can read while it grows. The format is described in <c>docs/spec/storage-format.md</c>.
 /// </summary>
 internal sealed partial class LocalLedgerJournal : ILedgerJournal
 {

@@ -82,7 +82,7 @@ internal sealed class SnapshotDamagedException(string path, string what) : Stora
 }
 
 /// <summary>
-/// The layout of a snapshot file (<c>docs/reference/storage-format.md</c>). A magic number with the version is followed by frames of
+/// The layout of a snapshot file (<c>docs/spec/storage-format.md</c>). A magic number with the version is followed by frames of
 /// <c>length u32 ‖ checksum u32 ‖ bytes</c>. The final frame has length 2^32 - 1 and contains the number of preceding frames as a u64. Each
 /// checksum is seeded with its frame number.
 /// </summary>

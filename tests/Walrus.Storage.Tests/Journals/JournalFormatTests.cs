@@ -5,7 +5,7 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests.Journals;
 
 /// <summary>
-/// Checks the bytes of format version 2, as specified in <c>docs/reference/storage-format.md</c>. Any change to these bytes requires a new
+/// Checks the bytes of format version 2, as specified in <c>docs/spec/storage-format.md</c>. Any change to these bytes requires a new
 /// format version.
 /// </summary>
 public sealed class JournalFormatTests

@@ -6,7 +6,7 @@ using Walrus.Support.Stores;
 namespace Walrus.Storage.Tests.Slivers;
 
 /// <summary>
-/// Checks the bytes of format version 3, as specified in <c>docs/reference/storage-format.md</c>. Any change to these bytes requires a new
+/// Checks the bytes of format version 3, as specified in <c>docs/spec/storage-format.md</c>. Any change to these bytes requires a new
 /// format version.
 /// </summary>
 public sealed class LogFormatTests

@@ -9,7 +9,7 @@ internal sealed record PreparedChange(CommitRecord Record, NameRange? Names);
 
 /// <summary>
 /// The difference between two consecutive recovery points, which is the payload of one record in the commit log. The format is described in
-/// <c>docs/reference/storage-format.md</c>.
+/// <c>docs/spec/storage-format.md</c>.
 /// </summary>
 /// <param name="Mark">The later point. Its record of the disks is null if that has not changed.</param>
 /// <param name="Records">The journal records that end at the mark.</param>

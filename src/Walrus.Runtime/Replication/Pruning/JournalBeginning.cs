@@ -11,7 +11,7 @@ namespace Walrus.Runtime.Replication.Pruning;
 
 /// <summary>
 /// The beginning of a pruned journal, or one that is about to be stored: the first block, the signed snapshot after it, and the hand-overs
-/// that lead there from the genesis. The format is described in <c>docs/reference/storage-format.md</c>.
+/// that lead there from the genesis. The format is described in <c>docs/spec/storage-format.md</c>.
 /// </summary>
 /// <param name="First">The journal's record of the first block.</param>
 /// <param name="Signed">The proof of the snapshot, which has not been verified.</param>

@@ -8,7 +8,7 @@ namespace Walrus.Storage.Azure.Slivers.Bundles;
 /// <summary>A sliver or metadata to be written to a bundle.</summary>
 internal readonly record struct NewPart(uint Slot, ReadOnlyMemory<byte> Bytes);
 
-/// <summary>The layout of a bundle, which is a table followed by the parts. See <c>docs/reference/storage-format.md</c>.</summary>
+/// <summary>The layout of a bundle, which is a table followed by the parts. See <c>docs/spec/storage-format.md</c>.</summary>
 internal static class BundleFormat
 {
     /// <summary>The maximum number of parts. A Base64 copy of the table must fit in the 8 KiB that Azure allows for metadata.</summary>

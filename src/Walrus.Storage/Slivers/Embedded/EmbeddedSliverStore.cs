@@ -11,7 +11,7 @@ namespace Walrus.Storage.Slivers.Embedded;
 /// <summary>
 /// A sliver store in a local folder. Each payload is stored once, as a self-describing, checksummed record in an append-only segment file.
 /// A RocksDB index locates the records and uses the segments as its write-ahead log. The format is described in
-/// <c>docs/reference/storage-format.md</c>.
+/// <c>docs/spec/storage-format.md</c>.
 /// </summary>
 internal sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, IEndIndex, IDiskStore, ILocalStore
 {

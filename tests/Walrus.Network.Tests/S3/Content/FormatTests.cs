@@ -8,7 +8,7 @@ namespace Walrus.Network.Tests.S3.Content;
 
 /// <summary>
 /// Tests the formats that stored data depends on. The encrypted values were computed with another implementation, from
-/// docs/reference/s3.md.
+/// docs/spec/s3-formats.md.
 /// </summary>
 public sealed class FormatTests
 {
