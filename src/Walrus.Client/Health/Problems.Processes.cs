@@ -24,7 +24,7 @@ internal static partial class Problems
     public static readonly ProblemKind NotifyFailing = new("notify_failing", Risk.WeakensProtection)
     {
         Title = new("Messages about incidents are not arriving", "Messages about incidents were not arriving"),
-        Cause = "The receiver of `--notify-url` does not accept a [message](../run/messages.md#when-the-receiver-fails).",
+        Cause = "The receiver of `--notify-url` does not accept a [message](../reference/health.md#when-the-receiver-fails).",
         Remedy = "Run `walrus notify-test` to see why, and fix the receiver or its URL. The messages wait in a queue.",
         Reporter = "with `--notify-url`",
         Grace = TimeSpan.FromSeconds(10),

@@ -63,7 +63,7 @@ public sealed class ManualTests(PostgresServer postgres) : IDisposable
         shell.Paste(ManualPage.Commands("run/backup.md", "Archives without the files"));
         // The restore discards blobs that were stored after the backup.
         shell.Paste("echo later > later.txt; curl -fsS -T later.txt http://127.0.0.1:31415/v1/blobs\n");
-        shell.Paste(ManualPage.Commands("run/backup.md", "Restore"));
+        shell.Paste(ManualPage.Commands("run/backup.md", "Restore an archive"));
         shell.Paste(ManualPage.Commands("reference/server.md", "Administration"));
         shell.Paste("curl -fsS http://127.0.0.1:31415/v1/blobs/$(walrus blob-id hello.txt --n-shards 301)\nstop\n");
         await shell.RunAsync();
