@@ -151,8 +151,8 @@ internal static partial class Problems
     public static readonly ProblemKind RulesOutdated = new("rules_outdated", Risk.WeakensProtection)
     {
         Title = new("The network runs on outdated rules", "The network ran on outdated rules"),
-        Cause = "The network has not adopted the feature `OpenNetwork`, or over two thirds of the shards run release 1.2 and it lacks the "
-            + "rules of that release. Only production networks with several operators, or whose committee orders, report this.",
+        Cause = "The network has not adopted the feature `OpenNetwork`, or a later protective feature that over two thirds of the shards "
+            + "could vote for. Only production networks with several operators, or whose committee orders, report this.",
         Remedy = "Vote for the new rules, as `walrus status` says. Until then, the network lacks some of its defenses against dishonest "
             + "operators.",
         Manual = "run/governance.md#adopt-the-rules-for-an-open-network",
