@@ -62,9 +62,11 @@ public sealed class ProductionSiteTests(Browser browser, ProxiedServer server) :
     }
 }
 
-/// <summary>A server with <c>--dev false</c>, behind nginx with the configuration from the manual.</summary>
+/// <summary>A server with <c>--dev false</c> that requires tokens, behind nginx with the configuration from the manual.</summary>
 public sealed class ProxiedServer : IAsyncLifetime
 {
+    private const string Secret = "the-secret-that-signs-the-upload-tokens";
+
     private readonly TemporaryFolder _folder = new();
     private ServerProcessHandle? _server;
     private NginxServer? _nginx;
@@ -77,7 +79,8 @@ public sealed class ProxiedServer : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _server = await ServerProcessHandle.StartAsync(ServerPorts.Find(), Data, "--dev", "false", "--trusted-proxies", "127.0.0.1");
+        _server = await ServerProcessHandle.StartAsync(
+            ServerPorts.Find(), Data, "--dev", "false", "--trusted-proxies", "127.0.0.1", "--jwt-decode-secret", Secret);
         IEnumerable<string> directives = CodeOf("docs/run/server.md", "nginx").First().Split('\n')
             .Where(static line => line.Contains(';', StringComparison.Ordinal) && !line.Contains("proxy_pass ", StringComparison.Ordinal));
         // nginx's workers cannot write to the test's folder.
@@ -89,7 +92,7 @@ public sealed class ProxiedServer : IAsyncLifetime
     public async Task<(Uri Url, Uri GatewayUrl)> PublishAsync(string folder, string site)
     {
         CommandRun run = await CommandRun.OfAsync(
-            "publish", folder, "--site", site, "--url", _nginx!.Url.AbsoluteUri,
+            "publish", folder, "--site", site, "--url", _nginx!.Url.AbsoluteUri, "--token", await WriteTokensAsync(),
             "--wallet", Path.Combine(Data, "keys", "treasury.account.key"), "--state", Path.Combine(_folder.Path, $"{site}.state"));
         Assert.True(run.ExitCode == 0 && !run.Error.Contains("Warning", StringComparison.Ordinal), run.Error);
         return (Printed("url"), Printed("gateway url"));
@@ -109,5 +112,17 @@ public sealed class ProxiedServer : IAsyncLifetime
         if (_server is not null)
             await _server.DisposeAsync();
         _folder.Dispose();
+    }
+
+    /// <summary>Writes as many tokens as the manual asks for a collection of up to 16 MiB, and returns their file.</summary>
+    private async Task<string> WriteTokensAsync()
+    {
+        string secret = Path.Combine(_folder.Path, "secret");
+        string tokens = Path.Combine(_folder.Path, "tokens");
+        await File.WriteAllTextAsync(secret, Secret);
+        CommandRun run = await CommandRun.OfAsync("token", "--secret", secret, "--count", "3");
+        Assert.True(run.ExitCode == 0, run.Error);
+        await File.WriteAllTextAsync(tokens, run.Out);
+        return tokens;
     }
 }
