@@ -124,7 +124,8 @@ internal sealed class Holder : IAsyncDisposable
             await PressAsync(Button("Menu"));
         string group = page switch { "Wallet" => "Ledger", "Blobs" => "Data", _ => page };
         await PressAsync(Page.GetByRole(AriaRole.Navigation, new() { Name = "Pages", Exact = true }).GetByText(group));
-        if (group != page)
+        // A group's link opens its first page, and only the wallet is not the first of its group.
+        if (page == "Wallet")
             await PressAsync(Page.GetByRole(AriaRole.Navigation, new() { Name = group, Exact = true }).GetByText(page));
         await Expect(Page.GetByRole(AriaRole.Heading, new() { Name = page, Level = 1 })).ToBeFocusedAsync();
     }
