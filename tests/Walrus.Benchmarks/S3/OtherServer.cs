@@ -16,8 +16,12 @@ internal static class OtherServer
     private static readonly Load[] Loads =
     [
         new("put-200k", 200 * Kilobyte, Count: 100, InFlight: 1, Goal: 3, CompactGoal: 0.9, ClusterGoal: 1),
+        new("put-300k", 300 * Kilobyte, Count: 100, InFlight: 1, Goal: 3, CompactGoal: 1.5, ClusterGoal: 2),
         new("put-1m", Megabyte, Count: 60, InFlight: 1, Goal: 2.5, CompactGoal: 1.2, ClusterGoal: 2),
         new("get-1m", Megabyte, Count: 60, InFlight: 1, Goal: 1, CompactGoal: 1.1) { Passes = 5 },
+        new("get-300k-first", 300 * Kilobyte, Count: 100, InFlight: 1, Goal: 1.2) { IsFirstRead = true },
+        new("get-3m-first", 3 * Megabyte, Count: 30, InFlight: 1, Goal: 1.2) { IsFirstRead = true },
+        new("get-20m-first", 20 * Megabyte, Count: 7, InFlight: 1, Goal: 1.2) { IsFirstRead = true },
         new("put-200k-x16", 200 * Kilobyte, Count: 256, InFlight: 16, Goal: 1.3, CompactGoal: 2),
         new("put-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.45, CompactGoal: 0.9, ClusterGoal: 0.7),
         new("get-8m-x8", 8 * Mebibyte, Count: 24, InFlight: 8, Goal: 0.9, CompactGoal: 0.9, ClusterGoal: 0.85) { Passes = 4 },
@@ -28,7 +32,10 @@ internal static class OtherServer
         new("get-1k-x32", Kilobyte, Count: 1000, InFlight: 32, Goal: 1) { Passes = 4 },
     ];
 
-    public static string[] LoadNames { get; } = Array.ConvertAll(Loads, static load => load.Name);
+    // These are the first requests after the start, as a user of Aspire or of the tool sees them.
+    private static readonly Load YoungPuts = new("put-1m-young", Megabyte, Count: 100, InFlight: 1, Goal: 6) { IsYoung = true };
+
+    public static string[] LoadNames { get; } = [YoungPuts.Name, .. Loads.Select(static load => load.Name)];
 
     public static (string KeyId, string Secret)? Credentials =>
         Environment.GetEnvironmentVariable("AWS_ACCESS_KEY_ID") is { } keyId
@@ -47,6 +54,8 @@ internal static class OtherServer
         await client.PutAsync($"/{other.Bucket}");
         try
         {
+            if (options.Loads.Contains(YoungPuts.Name))
+                await CompareAsync(YoungPuts, sides);
             foreach (Side side in sides)
                 await side.WarmUpAsync();
             foreach (Load load in Loads.Where(load => options.Loads.Contains(load.Name)))
@@ -109,18 +118,20 @@ internal static class OtherServer
     {
         byte[][] contents = [.. Enumerable.Range(0, load.Count).Select(_ => RandomNumberGenerator.GetBytes(load.Bytes))];
         List<Figure>[] figures = [.. sides.Select(static _ => new List<Figure>())];
-        for (int round = 0; round <= Rounds; round++)
+        for (int round = 0; round <= (load.IsYoung ? 0 : Rounds); round++)
         {
             foreach ((Side side, List<Figure> results) in sides.Zip(figures))
                 results.Add(await side.RunAsync(load, contents));
         }
 
         // The first round is a warm-up and is not counted.
-        Figure[] medians = [.. figures.Select(static all => all.Skip(1).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
+        Figure[] medians =
+            [.. figures.Select(all => load.IsYoung ? all[0] : all.Skip(1).OrderBy(static one => one.Value).ElementAt(Rounds / 2))];
         double ratio = medians[0].Value / medians[1].Value;
-        string beside = $"other: {medians[1]}" + (medians is [_, _, var old] ? $"; baseline: {old}" : "");
+        string beside = $"other: {medians[1]}"
+            + (medians is [_, _, var old] ? $"; baseline: {old}, {medians[0].Value / old.Value:F2} times" : "");
         S3Benchmark.Print(
-            $"{load.Name}, {(load.IsRate ? "a second" : "median ms")}", $"{medians[0]}, {ratio:F2} times", beside,
+            $"{load.Name}, {(load.IsRate ? "a second" : load.IsYoung ? "mean ms" : "median ms")}", $"{medians[0]}, {ratio:F2} times", beside,
             $"{(load.IsRate ? '≥' : '≤')} {load.Goal} times", load.IsRate ? ratio >= load.Goal : ratio <= load.Goal);
     }
 
@@ -132,6 +143,12 @@ internal static class OtherServer
 
         /// <summary>The length of the range that each read asks for at a random offset, or null for the whole object.</summary>
         public int? RangeBytes { get; init; }
+
+        /// <summary>Whether the load runs once, before the warm-up.</summary>
+        public bool IsYoung { get; init; }
+
+        /// <summary>Whether each round reads objects that have just been stored, and never been read.</summary>
+        public bool IsFirstRead { get; init; }
 
         public bool IsRead => Name.StartsWith("get", StringComparison.Ordinal);
 
@@ -178,7 +195,9 @@ internal static class OtherServer
             string[] paths = load.IsRead ? await StoreOnceAsync(load, contents) : NewPaths(load);
             var times = new TimeSpan[load.Count * load.Passes];
             (TimeSpan wall, TimeSpan[] cpu) = await meter.MeasureAsync(() => Ratios.RepeatAsync(times.Length, load.InFlight, TimeAsync));
-            double value = load.IsRate ? times.Length / wall.TotalSeconds : S3Benchmark.MedianMs(times);
+            double value = load.IsRate ? times.Length / wall.TotalSeconds
+                : load.IsYoung ? wall.TotalMilliseconds / times.Length
+                : S3Benchmark.MedianMs(times);
             return new Figure(value, meter.Describe(cpu, times.Length));
 
             async Task TimeAsync(int request) => times[request] = await S3UnderTest.TimeAsync(() => SendAsync(request % load.Count));
@@ -225,13 +244,13 @@ internal static class OtherServer
 
         private async Task<string[]> StoreOnceAsync(Load load, byte[][] contents)
         {
-            if (_readable.TryGetValue(load.Bytes, out string[]? stored))
+            if (!load.IsFirstRead && _readable.TryGetValue(load.Bytes, out string[]? stored))
                 return stored;
             string[] paths = NewPaths(load);
             await meter.MeasureAsync(() => Ratios.RepeatAsync(load.Count, load.InFlight, index => PutAsync(paths[index], contents[index])));
 
             // Objects spend most of their lives in packs, where they cost more to read than in the database.
-            if (client is S3UnderTest own)
+            if (client is S3UnderTest own && !load.IsFirstRead)
                 await meter.MeasureAsync(own.PackAsync);
             return _readable[load.Bytes] = paths;
         }

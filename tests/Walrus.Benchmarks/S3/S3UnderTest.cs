@@ -53,10 +53,9 @@ internal sealed class S3UnderTest : ThinS3Client, IAsyncDisposable
         .Select(static line => line.Split('=', 2))
         .ToDictionary(static pair => pair[0], static pair => pair[1]);
 
-    /// <summary>Starts a second server with the release that <c>--baseline</c> specifies.</summary>
+    /// <summary>Starts a second server or cluster of the same form, with the release that <c>--baseline</c> specifies.</summary>
     public Task<S3UnderTest> StartBaselineAsync() => StartAsync(
-        Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + 15,
-        Options with { Disks = null, Postgres = null });
+        Options.Baseline!, Path.Combine(Server.Folder, "baseline"), Options.Port + (Cluster is null ? 15 : 100), Options);
 
     /// <summary>Throws if any put has fallen back to a full blob, because the figures would then be wrong.</summary>
     public async Task RequireNoFallbackAsync(string bucket)
