@@ -92,7 +92,7 @@ internal static class OptionTable
     // The network and its ledger
 
     public static readonly TypedOption<int?> Nodes = Optional(
-        "nodes", Number(1, MaxNodes), $"{ServerOptions.DefaultNodes}",
+        "nodes", Number(1, MaxNodes), $"{ServerOptions.DefaultNodes}; for `walrus serve`, one for each disk, and 4 below three disks",
         "storage nodes in this process; with a cluster secret, the cluster is founded once this many have started");
     public static readonly TypedOption<int?> Shards = Optional(
         "shards", Number(RedStuffParameters.MinShards, RedStuffParameters.MaxShards), $"{ServerOptions.DefaultShards}",
@@ -285,7 +285,8 @@ internal static class OptionTable
         "s3-lone-files", Flag, "false; true for `walrus serve` without --s3-inline",
         "private files of up to 256 KiB that arrive one at a time also stay in the database until they are packed");
     public static readonly TypedOption<BucketEncoding?> S3Encoding = Optional(
-        "s3-encoding", OneOf(BucketEncoding.Full, BucketEncoding.Balanced, BucketEncoding.Compact), "full",
+        "s3-encoding", OneOf(BucketEncoding.Full, BucketEncoding.Balanced, BucketEncoding.Compact),
+        "full; for `walrus serve`, balanced with 2 to 12 disks, and otherwise compact",
         "encoding of new buckets; balanced takes half of the space and compact a third, and they survive fewer lost nodes");
     public static readonly TypedOption<TimeSpan?> S3Undo = Optional(
         "s3-undo", new ValueFormat<TimeSpan?>(UndoPeriod.Expected, UndoPeriod.TryParse), UndoPeriod.Off,
