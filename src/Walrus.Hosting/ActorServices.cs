@@ -182,6 +182,7 @@ internal static class ActorServices
             parts.Clock.Underlying)
         {
             Locate = provider.GetRequiredService<CommitteeDirectory>().Locate,
+            FindClusterKey = parts.ClusterKeys is { } keys ? keys.Find : null,
         });
         services.AddSingleton(provider => new BlobReader(
             provider.GetRequiredService<StorageNodeClients>(),

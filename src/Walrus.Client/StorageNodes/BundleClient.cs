@@ -1,6 +1,7 @@
 using Walrus.Client.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.StorageNodes;
 
@@ -14,13 +15,16 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     public static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
 
     // The routes are tracked separately, because a node whose store reads only whole slivers serves no symbol bundles.
-    private readonly OptionalRoute _slivers = new(time), _symbols = new(time), _inventory = new(time);
+    private readonly OptionalRoute _slivers = new(time), _symbols = new(time), _inventory = new(time), _shares = new(time);
 
     /// <summary>False while the node is known to lack the routes for slivers.</summary>
     public bool IsOffered => _slivers.IsOffered;
 
     /// <summary>False while the node is known to lack the route for symbols.</summary>
     public bool OffersSymbols => _symbols.IsOffered;
+
+    /// <summary>False while the node is known to refuse a <see cref="NodeShare"/>.</summary>
+    public bool TakesShares => _shares.IsOffered;
 
     /// <summary>Stores a bundle that consists of several buffers. Returns false if the node does not support the route.</summary>
     public Task<bool> TryPutAsync(BlobId blob, ReadOnlyMemory<byte>[] body, CancellationToken cancellationToken) => _slivers.TryAsync(
@@ -35,12 +39,34 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     public Task<SignedMessage?> TryPutAndConfirmAsync(
         BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, CancellationToken cancellationToken)
     {
-        string path = $"{PathOf(blob)}?confirm={persistence.DeletableObject?.ToString() ?? "permanent"}";
+        string path = $"{PathOf(blob)}?{ConfirmQuery(persistence)}";
         return _slivers.TryAsync(
             () => channel.SendAsync(
                 HttpMethod.Put, path, new UploadContent(body), ConfirmTimeout(body),
                 (response, token) => channel.ReadJsonBodyAsync(response, StorageNodeClient.ReadConfirmation, token), cancellationToken),
             hasBody: true);
+    }
+
+    /// <summary>Stores a <see cref="NodeShare"/>. Returns the node's confirmation, or null if the node does not take shares.</summary>
+    public Task<NodeConfirmation?> TryPutShareAsync(
+        BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, bool isRegistered, BlsSecretKey key,
+        CancellationToken cancellationToken)
+    {
+        string path = $"v1/blobs/{blob}/slivers/share?{ConfirmQuery(persistence)}{(isRegistered ? "" : "&unregistered=true")}";
+        return _shares.TryAsync(
+            () => channel.SendAsync(
+                HttpMethod.Put, path, new UploadContent(body), ConfirmTimeout(body), ReadReceiptAsync, cancellationToken,
+                headers => headers.Add(NodeShare.TokenHeader, NodeShare.Token(key, blob))),
+            hasBody: true);
+
+        async Task<NodeConfirmation> ReadReceiptAsync(HttpResponseMessage response, CancellationToken token)
+        {
+            using PooledBytes? receipt =
+                await BoundedBody.ReadAsync(response.Content, NodeShare.MaxReceiptLength, token).ConfigureAwait(false);
+            return receipt is not null && NodeShare.OpenReceipt(key, receipt.Memory.Span) is { } message
+                ? new NodeConfirmation(message, key)
+                : throw new InvalidNodeAnswerException(channel.Url, "The receipt is not authenticated by the node's key.");
+        }
     }
 
     /// <summary>
@@ -75,6 +101,8 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
             hasBody: false).ConfigureAwait(false);
         return answer is null ? null : new SliverInventory(answer.Memory.ToArray());
     }
+
+    private static string ConfirmQuery(BlobPersistence persistence) => $"confirm={persistence.DeletableObject?.ToString() ?? "permanent"}";
 
     private static string PathOf(BlobId blob) => $"v1/blobs/{blob}/slivers/bundle";
 

@@ -36,15 +36,13 @@ internal interface IInProcessNode
     /// <summary>
     /// Stores and confirms a bundle that contains the metadata and all of the node's slivers. The buffers are copied immediately.
     /// </summary>
-    Task<NodeConfirmation?> TryStoreAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence);
+    Task<NodeConfirmation?> TryStoreAsync(
+        VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence, bool isRegistered);
 
     /// <summary>Confirms a blob whose slivers the node has already received.</summary>
     Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence);
 
-    /// <summary>
-    /// Returns the node's signing key for the given committee. If all nodes run in this process, the uploader uses their keys to prepare a
-    /// column blob's certificate while it waits for their confirmations.
-    /// </summary>
+    /// <summary>Returns the node's signing key for the given committee.</summary>
     BlsSecretKey? FindKey(CertifyingCommittee committee);
 }
 

@@ -15,6 +15,8 @@ internal sealed class NodeChannel(HttpClient http, Uri url, TimeProvider time)
 {
     private readonly Progress _downloads = new(time);
 
+    public Uri Url => url;
+
     /// <summary>
     /// Downloads blob data. Progress on any download from this node restarts the timeout, because a busy node queues requests.
     /// </summary>

@@ -51,6 +51,9 @@ internal sealed class StorageNodeClient
     /// <summary>Finds the node in this process. It is called for each read, because nodes start and stop.</summary>
     internal Func<IInProcessNode?> FindInProcess { get; init; } = static () => null;
 
+    /// <summary>Whether the node must prove its network key on every connection.</summary>
+    internal bool IsPinned { get; init; }
+
     /// <summary>The client for the routes that transfer several slivers in one request.</summary>
     internal BundleClient Bundles { get; }
 

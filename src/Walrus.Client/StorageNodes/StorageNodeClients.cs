@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Walrus.Client.Committees;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.StorageNodes;
 
@@ -31,6 +32,9 @@ internal sealed class StorageNodeClients
     /// </summary>
     public Func<ObjectId, CommitteeMember?>? Locate { get; init; }
 
+    /// <summary>Finds the secret key of a node in this cluster by its name and public key. It returns null for any other node.</summary>
+    public Func<string, BlsPublicKey, BlsSecretKey?>? FindClusterKey { get; init; }
+
     /// <summary>Gets the client for a node that has no network key.</summary>
     public StorageNodeClient For(Uri nodeUrl) => For(nodeUrl, networkKey: default);
 
@@ -55,6 +59,23 @@ internal sealed class StorageNodeClients
     internal bool AreLocal(CommitteeSnapshot committee) =>
         2 * committee.Members.Count(node => For(node).FindInProcess() is not null) > committee.Members.Length;
 
+    /// <summary>
+    /// Returns each member's signing key, or null if this process may not sign for it. It may for its own nodes, and for those of its
+    /// cluster that it reaches over pinned TLS.
+    /// </summary>
+    internal BlsSecretKey?[] FindKeys(CommitteeSnapshot committee)
+    {
+        return [.. committee.Members.Zip(committee.Certifying.Members, (member, listed) => FindKey(member, listed.Key))];
+
+        BlsSecretKey? FindKey(CommitteeMember member, BlsPublicKey listed)
+        {
+            StorageNodeClient client = For(member);
+            if (client.FindInProcess()?.FindKey(committee.Certifying) is { } own)
+                return own.PublicKey == listed ? own : null;
+            return client is { IsPinned: true, Bundles.TakesShares: true } ? FindClusterKey?.Invoke(member.Name, listed) : null;
+        }
+    }
+
     private StorageNodeClient Create(Uri nodeUrl, byte[] networkKey)
     {
         if (networkKey.Length > 0)
@@ -69,6 +90,7 @@ internal sealed class StorageNodeClients
         return new StorageNodeClient(http, _parameters, _time, _options)
         {
             FindInProcess = () => (_connector as IInProcessNodes)?.Find(nodeUrl, networkKey),
+            IsPinned = networkKey.Length > 0,
         };
     }
 }

@@ -28,6 +28,7 @@ internal static class GovernanceText
         Feature.ImmediateCapacity => "Added capacity applies as soon as a quorum has voted for it.",
         Feature.KeptShards => "An absent node keeps its shards, without rewards, while moving them is unsafe.",
         Feature.BalancedBlobs => "Blobs may use the balanced encoding, which survives the loss of half of the shards.",
+        Feature.OneBlockStores => "A server or cluster that has all nodes may register and certify a new blob in one transaction.",
         _ => throw new ArgumentOutOfRangeException(nameof(feature), feature, "There is no such feature."),
     };
 

@@ -12,11 +12,12 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
 using Walrus.Core.Parameters;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// Uploads registered blobs to the storage nodes and collects their confirmations. Use one instance per process; it is thread-safe.
+/// Uploads blobs to the storage nodes and collects their confirmations. Use one instance per process; it is thread-safe.
 /// </summary>
 /// <param name="memory">The memory budget for the encoded slivers of all uploads.</param>
 /// <param name="work">Runs the encoding.</param>
@@ -55,6 +56,9 @@ internal sealed class BlobUploader(
 
     /// <summary>Is told when too few nodes confirm an upload.</summary>
     internal Action? OnNoQuorum { get; init; }
+
+    /// <summary>Says whether a certificate that this process has signed alone is verified here, and not only by the orderer.</summary>
+    internal Func<bool> VerifiesOwnSignatures { get; init; } = static () => true;
 
     /// <summary>
     /// Computes a blob's metadata. If the blob has a moderate size and enough memory is free, its slivers are encoded in the same pass.
@@ -140,31 +144,47 @@ internal sealed class BlobUploader(
     /// <exception cref="IOException">The source cannot be read.</exception>
     public Task<UploadResult> UploadAsync(
         PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellation) =>
-        UploadAsync(blob, committee, persistence, limit, _options, cancellation);
+        RunAsync(blob, committee, CreateJob(blob, committee, persistence, _options), limit, cancellation);
 
     /// <summary>Uploads a blob, and waits for every node that responds.</summary>
     /// <exception cref="InsufficientConfirmationsException">A quorum became impossible, or did not confirm in time.</exception>
     internal Task<UploadResult> UploadToEveryNodeAsync(
         PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, CancellationToken cancellationToken) =>
-        UploadAsync(blob, committee, persistence, limit, _options with { AwaitsEveryNode = true }, cancellationToken);
+        RunAsync(
+            blob, committee, CreateJob(blob, committee, persistence, _options with { AwaitsEveryNode = true }), limit, cancellationToken);
 
     /// <summary>Uploads a column blob without waiting for a node that is stopped or has stalled, and records such nodes.</summary>
     /// <exception cref="InsufficientConfirmationsException">Too few nodes confirmed the blob.</exception>
-    internal async Task<UploadResult> UploadOrFailFastAsync(
+    internal Task<UploadResult> UploadOrFailFastAsync(
         PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, TimeSpan stallTimeout,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken) =>
+        FailFastAsync(blob, committee, CreateJob(blob, committee, persistence, FailingFast(stallTimeout)), limit, cancellationToken);
+
+    /// <summary>Whether every member accepts its slivers before the blob is registered.</summary>
+    internal bool CanUploadUnregistered(PreparedBlob blob, CommitteeSnapshot committee)
     {
-        BlobUploaderOptions settings =
-            _options with { WaitsForStoppedNodes = false, RecoveryWait = FastRecoveryWait, StallTimeout = stallTimeout };
-        try
+        using UploadJob job = CreateJob(blob, committee, default, _options);
+        return blob is { Metadata.HasColumns: true, Slivers: { } slivers }
+            && Array.TrueForAll(job.CreateNodeUploads(committee, clients), node => node.TakesUnregistered(slivers));
+    }
+
+    /// <summary>Works like <see cref="UploadOrFailFastAsync"/> for a blob for which <see cref="CanUploadUnregistered"/> is true.</summary>
+    /// <param name="ticket">The ticket of the transaction that will probably register the blob.</param>
+    /// <returns>The upload, or null if this process may no longer sign for every member.</returns>
+    internal async Task<UnregisteredUpload?> TryUploadUnregisteredAsync(
+        PreparedBlob blob, CommitteeSnapshot committee, ObjectId ticket, TimeSpan stallTimeout, CancellationToken cancellationToken)
+    {
+        BlobUploaderOptions settings = FailingFast(stallTimeout) with { IsRegistered = false };
+        UploadJob job = CreateJob(blob, committee, BlobPersistence.Deletable(ticket), settings);
+        BlsSecretKey[] keys = [.. job.Keys.OfType<BlsSecretKey>()];
+        if (keys.Length < committee.Members.Length)
         {
-            return await UploadAsync(blob, committee, persistence, limit, settings, cancellationToken).ConfigureAwait(false);
+            job.Dispose();
+            return null;
         }
-        catch (InsufficientConfirmationsException exception)
-        {
-            RecordOutages(exception.Nodes);
-            throw;
-        }
+
+        UploadResult upload = await FailFastAsync(blob, committee, job, Deadline, cancellationToken).ConfigureAwait(false);
+        return new UnregisteredUpload(blob.Metadata.BlobId, committee, upload.Certificate, keys);
     }
 
     /// <summary>
@@ -192,18 +212,40 @@ internal sealed class BlobUploader(
         VerifiedBlobMetadata blob, CommitteeSnapshot committee, TimeSpan stallTimeout, CancellationToken cancellationToken) =>
         RollCall.RequireNodesAsync(blob, committee, clients, stallTimeout, time, cancellationToken);
 
+    private BlobUploaderOptions FailingFast(TimeSpan stallTimeout) =>
+        _options with { WaitsForStoppedNodes = false, RecoveryWait = FastRecoveryWait, StallTimeout = stallTimeout };
+
+    private async Task<UploadResult> FailFastAsync(
+        PreparedBlob blob, CommitteeSnapshot committee, UploadJob job, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RunAsync(blob, committee, job, limit, cancellationToken).ConfigureAwait(false);
+        }
+        catch (InsufficientConfirmationsException exception)
+        {
+            RecordOutages(exception.Nodes);
+            throw;
+        }
+    }
+
     private void RecordOutages(IEnumerable<NodeUploadResult> nodes)
     {
         foreach (NodeUploadResult node in nodes.Where(static node => node.State == NodeUploadState.Failed))
             clients.For(node.Member).Uploads.RecordOutage(node.Failure!.Message);
     }
 
-    private async Task<UploadResult> UploadAsync(
-        PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, TimeSpan limit, BlobUploaderOptions settings,
-        CancellationToken cancellation)
+    private UploadJob CreateJob(
+        PreparedBlob blob, CommitteeSnapshot committee, BlobPersistence persistence, BlobUploaderOptions settings) =>
+        new(blob.Metadata, persistence, committee.Epoch, settings, time)
+        {
+            Keys = clients.FindKeys(committee),
+            VerifiesOwnSignature = VerifiesOwnSignatures(),
+        };
+
+    private async Task<UploadResult> RunAsync(
+        PreparedBlob blob, CommitteeSnapshot committee, UploadJob job, TimeSpan limit, CancellationToken cancellation)
     {
-        ArgumentNullException.ThrowIfNull(blob);
-        ArgumentNullException.ThrowIfNull(committee);
         VerifiedBlobMetadata metadata = blob.Metadata;
         if (metadata.Parameters.Shards != committee.Parameters.Shards)
             throw new ArgumentException(
@@ -213,7 +255,6 @@ internal sealed class BlobUploader(
         using CancellationTokenSource deadline = new(limit < TimeSpan.Zero ? TimeSpan.Zero : limit, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
         long start = time.GetTimestamp();
-        UploadJob job = new(metadata, persistence, committee.Epoch, settings, time);
 
         // A node that stalls delays only the first blob. It is awaited again once it has confirmed one.
         UploadQuorum quorum = new(committee, job, verifier)
@@ -222,7 +263,7 @@ internal sealed class BlobUploader(
             OnFailure = OnNodeFailure,
         };
         // The nodes probably still hold a recently uploaded blob, so query them before sending slivers.
-        SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null ? blob.Slivers : null;
+        SliverBatch? atOnce = _certified.Find(metadata.BlobId) is null || !job.Options.IsRegistered ? blob.Slivers : null;
         RunningUpload upload =
             new(job, quorum, atOnce, token => new SharedEncoding(job, blob, memory, _background, work, committee.Members.Length, token));
         bool isInBackground = false;

@@ -79,4 +79,7 @@ internal sealed record BlobUploaderOptions
 
     /// <summary>Whether a full blob waits for every node that responds, as a balanced one always does.</summary>
     internal bool AwaitsEveryNode { get; init; }
+
+    /// <summary>Whether the blob is on the ledger. If it is not, only nodes of the uploader's own process or cluster accept it.</summary>
+    internal bool IsRegistered { get; init; } = true;
 }

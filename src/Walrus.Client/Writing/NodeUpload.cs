@@ -4,14 +4,18 @@ using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.Writing;
 
 /// <summary>
-/// Uploads a blob to one node: sends the metadata and the missing slivers, and gets the confirmation. A small blob takes one request. A
-/// larger blob takes separate steps, and its slivers are sent in bundles, or individually if the node supports only the official routes.
+/// Uploads a blob to one node: sends the metadata and the missing slivers, and gets the confirmation. A small blob takes one request, and
+/// so does a <see cref="NodeShare"/>. Otherwise there are separate steps, and the slivers are sent in bundles, or individually if the node
+/// supports only the official routes.
 /// </summary>
-internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverPairIndex> pairs, StorageNodeClient client)
+/// <param name="key">The node's signing key, if this process may sign for it.</param>
+internal sealed class NodeUpload(
+    UploadJob job, string name, IEnumerable<SliverPairIndex> pairs, StorageNodeClient client, BlsSecretKey? key)
 {
     // A bundle of this size stays in the processor's cache while the node verifies it and then writes it.
     private const int BundleBytes = 2 << 20;
@@ -46,6 +50,10 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     /// <summary>Returns whether the node runs in this process and can accept all its slivers in one call.</summary>
     public bool TakesDirectly(SliverBatch slivers) => client.FindInProcess() is not null && BundleLength(slivers) <= BundleBytes;
 
+    /// <summary>Returns whether the node accepts its slivers before the blob is registered.</summary>
+    public bool TakesUnregistered(SliverBatch slivers) =>
+        key is not null && (client.FindInProcess() is null ? FitsInShare(slivers) : TakesDirectly(slivers));
+
     /// <summary>
     /// Performs the whole upload in one request and returns the confirmation. Returns null if the upload is too large or the node does not
     /// support this.
@@ -54,17 +62,21 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     {
         // An in-process node copies the pieces into one buffer. For a large upload, that costs more than the additional requests.
         IInProcessNode? own = client.FindInProcess();
-        if (BundleLength(slivers) > (own is null ? SliverBundle.MaxBytes : BundleBytes))
+        if (own is not null && BundleLength(slivers) > BundleBytes && job.Options.IsRegistered)
             return null;
-        ReadOnlyMemory<byte>[] body = [job.MetadataEntry, .. slivers.Entries(_share)];
-        if (own is not null && await TryStoreDirectlyAsync(own, body, cancellationToken).ConfigureAwait(false) is { } confirmation)
-            return RequireEpoch(confirmation);
+        if (own is not null && await TryStoreDirectlyAsync(own, slivers, cancellationToken).ConfigureAwait(false) is { } direct)
+            return RequireEpoch(direct);
+        if (!job.Options.IsRegistered)
+        {
+            return await RetryAsync(token => TrySendShareAsync(slivers, token), cancellationToken).ConfigureAwait(false)
+                ?? throw new InvalidNodeAnswerException(client.Url, "The node takes no slivers before their blob is registered.");
+        }
+
         return await OnceRegisteredAsync(SendAsync, cancellationToken).ConfigureAwait(false);
 
         async Task<NodeConfirmation?> SendAsync(CancellationToken token) =>
-            await client.Bundles.TryPutAndConfirmAsync(Blob, body, job.Persistence, token).ConfigureAwait(false) is { } signed
-                ? RequireEpoch(new NodeConfirmation(signed))
-                : null;
+            (own is null ? await TrySendShareAsync(slivers, token).ConfigureAwait(false) : null)
+            ?? await TrySendWholeBundleAsync(slivers, token).ConfigureAwait(false);
     }
 
     /// <summary>Sends the metadata and finds out which slivers the node lacks. Returns its confirmation if it lacks none.</summary>
@@ -91,7 +103,8 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     public async Task SendAsync(SliverBatch batch, CancellationToken cancellationToken)
     {
         List<SliverSlot> singles = [];
-        await ForEachAsync(Bundles(batch), Math.Min(job.Options.TransfersPerNode, MaxConcurrentBundles), SendBundleAsync, cancellationToken)
+        List<List<SliverSlot>> bundles = Bundles(batch, _lacking.Where(slot => batch.Contains(slot.Pair)), endsAtGaps: true);
+        await ForEachAsync(bundles, Math.Min(job.Options.TransfersPerNode, MaxConcurrentBundles), SendBundleAsync, cancellationToken)
             .ConfigureAwait(false);
         await ForEachAsync(singles, job.Options.TransfersPerNode, SendSliverAsync, cancellationToken).ConfigureAwait(false);
 
@@ -118,6 +131,26 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
                 await client.GetConfirmationAsync(Blob, job.Persistence, job.Options.RegistrationWait, token).ConfigureAwait(false))),
         cancellationToken);
 
+    private async Task<NodeConfirmation?> TrySendShareAsync(SliverBatch slivers, CancellationToken stop)
+    {
+        if (key is null || !FitsInShare(slivers))
+            return null;
+        List<ReadOnlyMemory<byte>[]> bundles = Bundles(slivers, _share, endsAtGaps: false).ConvertAll(bundle => slivers.Entries(bundle));
+        bundles[0] = [job.MetadataEntry, .. bundles[0]];
+        NodeConfirmation? confirmation = await client.Bundles
+            .TryPutShareAsync(Blob, NodeShare.Join(bundles), job.Persistence, job.Options.IsRegistered, key, stop).ConfigureAwait(false);
+        return confirmation is null ? null : RequireEpoch(confirmation);
+    }
+
+    private async Task<NodeConfirmation?> TrySendWholeBundleAsync(SliverBatch slivers, CancellationToken stop)
+    {
+        if (BundleLength(slivers) > SliverBundle.MaxBytes)
+            return null;
+        SignedMessage? signed = await client.Bundles.TryPutAndConfirmAsync(Blob, WholeBundle(slivers), job.Persistence, stop)
+            .ConfigureAwait(false);
+        return signed is null ? null : RequireEpoch(new NodeConfirmation(signed));
+    }
+
     /// <summary>
     /// Requests a confirmation from a node in this process, without HTTP. Returns null if the node is remote, fails or hangs.
     /// </summary>
@@ -140,8 +173,9 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
     /// Stores a bundle on an in-process node without HTTP. Returns null if the node fails or hangs, and the caller then retries over HTTP
     /// to learn the cause.
     /// </summary>
-    private async Task<NodeConfirmation?> TryStoreDirectlyAsync(IInProcessNode node, ReadOnlyMemory<byte>[] body, CancellationToken stop)
+    private async Task<NodeConfirmation?> TryStoreDirectlyAsync(IInProcessNode node, SliverBatch slivers, CancellationToken stop)
     {
+        ReadOnlyMemory<byte>[] body = WholeBundle(slivers);
         MemoryBudget budget = DirectBudgets.GetOrAdd(node, static (_, time) => new MemoryBudget(MaxDirectBytesPerNode, time), job.Time);
         TimeSpan timeout = client.Bundles.ConfirmTimeout(body);
         try
@@ -157,11 +191,17 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
         async Task<NodeConfirmation?> StoreAsync(MemoryLease lease)
         {
             using (lease)
-                return await node.TryStoreAsync(job.Metadata, body, job.Persistence).ConfigureAwait(false);
+                return await node.TryStoreAsync(job.Metadata, body, job.Persistence, job.Options.IsRegistered).ConfigureAwait(false);
         }
     }
 
     private long BundleLength(SliverBatch slivers) => job.MetadataEntry.Length + _share.Sum(slot => (long)slivers.EntryLength(slot));
+
+    private ReadOnlyMemory<byte>[] WholeBundle(SliverBatch slivers) => [job.MetadataEntry, .. slivers.Entries(_share)];
+
+    private bool FitsInShare(SliverBatch slivers) =>
+        BundleLength(slivers) + _share.Length * NodeShare.PrefixLength <= NodeShare.MaxBytes
+        && Array.TrueForAll(_share, slot => slivers.EntryLength(slot) <= BundleBytes);
 
     private NodeConfirmation RequireEpoch(NodeConfirmation confirmation)
     {
@@ -181,15 +221,15 @@ internal sealed class NodeUpload(UploadJob job, string name, IEnumerable<SliverP
                 token => client.GetSliverStatusAsync(Blob, _share[i].Pair, _share[i].Axis, token), stop).ConfigureAwait(false);
     }
 
-    /// <summary>Groups the missing slivers of a batch into one bundle per request. An oversized sliver gets its own request.</summary>
-    private List<List<SliverSlot>> Bundles(SliverBatch batch)
+    /// <summary>Groups slivers of a batch into bundles. An oversized sliver gets a bundle of its own.</summary>
+    private static List<List<SliverSlot>> Bundles(SliverBatch batch, IEnumerable<SliverSlot> slots, bool endsAtGaps)
     {
         List<List<SliverSlot>> bundles = [];
         long bytes = 0;
-        foreach (SliverSlot slot in _lacking.Where(slot => batch.Contains(slot.Pair)))
+        foreach (SliverSlot slot in slots)
         {
             if (bundles.Count == 0 || bytes + batch.EntryLength(slot) > BundleBytes
-                || (bytes >= ContiguousBytes && !batch.AreAdjacent(bundles[^1][^1], slot)))
+                || (endsAtGaps && bytes >= ContiguousBytes && !batch.AreAdjacent(bundles[^1][^1], slot)))
             {
                 bundles.Add([]);
                 bytes = 0;

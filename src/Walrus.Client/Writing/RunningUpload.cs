@@ -34,8 +34,7 @@ internal sealed class RunningUpload : IAsyncDisposable
 
     public void Start(CommitteeSnapshot committee, StorageNodeClients clients)
     {
-        NodeUpload[] nodes = [.. committee.Members.Select(
-            member => new NodeUpload(_job, member.Name, committee.PairsOf(member, _job.Metadata.BlobId), clients.For(member)))];
+        NodeUpload[] nodes = _job.CreateNodeUploads(committee, clients);
         // In-process nodes compete for the same processors. To reach the quorum sooner, spare nodes start only after the first response.
         bool hasSpares = _job is { Metadata.HasColumns: false, AwaitsEveryNode: false }
             && _atOnce is not null && Array.TrueForAll(nodes, node => node.TakesDirectly(_atOnce));
@@ -104,7 +103,8 @@ internal sealed class RunningUpload : IAsyncDisposable
         try
         {
             // A retry uses the step-by-step protocol, which quickly detects that the node is back and sends only the missing slivers.
-            NodeConfirmation? confirmation = isFirst && _atOnce is not null
+            // That protocol needs a registration.
+            NodeConfirmation? confirmation = (isFirst || !_job.Options.IsRegistered) && _atOnce is not null
                 ? await node.TrySendAtOnceAsync(_atOnce, stop).ConfigureAwait(false)
                 : null;
             confirmation ??= await SendInStepsAsync(member, node, stop).ConfigureAwait(false);

@@ -1,9 +1,11 @@
+using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
+using Walrus.Core.Signatures;
 
 namespace Walrus.Client.Writing;
 
@@ -26,6 +28,12 @@ internal sealed class UploadJob(
 
     public BlobUploaderOptions Options => options;
 
+    /// <summary>The signing key of each member, or null for one that has to sign for itself.</summary>
+    public BlsSecretKey?[] Keys { get; init; } = [];
+
+    /// <inheritdoc cref="ConfirmationAggregator.VerifiesOwnSignature"/>
+    public bool VerifiesOwnSignature { get; init; } = true;
+
     /// <summary>Whether the certificate also waits for the nodes that it does not need, as long as they respond.</summary>
     public bool AwaitsEveryNode => options.AwaitsEveryNode || metadata.EncodingType == EncodingType.Balanced;
 
@@ -33,6 +41,9 @@ internal sealed class UploadJob(
 
     /// <summary>Limits the concurrent sliver requests across all nodes.</summary>
     public SemaphoreSlim Transfers { get; } = new(options.TransfersInAll);
+
+    public NodeUpload[] CreateNodeUploads(CommitteeSnapshot committee, StorageNodeClients clients) => [.. committee.Members.Zip(
+        Keys, (member, key) => new NodeUpload(this, member.Name, committee.PairsOf(member, metadata.BlobId), clients.For(member), key))];
 
     public Backoff NewBackoff() => new(options.FirstPause, options.LongestPause, time);
 

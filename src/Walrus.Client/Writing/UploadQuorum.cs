@@ -49,7 +49,10 @@ internal sealed class UploadQuorum : IDisposable
         _recovery = job.Time.CreateTimer(
             static quorum => ((UploadQuorum)quorum!).GiveUp(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         StorageConfirmation confirmation = new(job.Metadata.BlobId, job.Persistence);
-        _aggregator = new ConfirmationAggregator(committee.Certifying, new ProtocolMessage(committee.Epoch, confirmation), verifier);
+        _aggregator = new ConfirmationAggregator(committee.Certifying, new ProtocolMessage(committee.Epoch, confirmation), verifier)
+        {
+            VerifiesOwnSignature = job.VerifiesOwnSignature,
+        };
         _entries = new Entry[committee.Members.Length];
     }
 
@@ -99,8 +102,7 @@ internal sealed class UploadQuorum : IDisposable
     {
         if (!_job.Metadata.HasColumns || _committee.Members.Any(member => clients.For(member).Uploads.HasOutage))
             return;
-        IEnumerable<IInProcessNode?> nodes = _committee.Members.Select(member => clients.For(member).FindInProcess());
-        BlsSecretKey[] keys = [.. nodes.Select(node => node?.FindKey(_committee.Certifying)).OfType<BlsSecretKey>()];
+        BlsSecretKey[] keys = [.. _job.Keys.OfType<BlsSecretKey>()];
         if (keys.Length < _entries.Length)
             return;
         lock (_gate)

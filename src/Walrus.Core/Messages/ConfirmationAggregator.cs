@@ -35,6 +35,9 @@ internal sealed class ConfirmationAggregator
         _strength = message.Type.RequiredStrength();
     }
 
+    /// <summary>Whether a certificate is verified even if this process has computed all of it with the members' keys.</summary>
+    public bool VerifiesOwnSignature { get; init; } = true;
+
     /// <summary>The total number of shards of the members whose confirmations have been collected.</summary>
     public int Weight => _confirmations.Keys.Sum(member => _committee.Members[member].Weight);
 
@@ -74,8 +77,8 @@ internal sealed class ConfirmationAggregator
     }
 
     /// <summary>
-    /// Prepares the certificate in the background while the nodes sync the blob to disk. This is possible when one process hosts all the
-    /// members and has their keys. The certificate is used only after every member has confirmed the blob.
+    /// Prepares the certificate in the background while the nodes sync the blob to disk. This is possible when the process has the
+    /// keys of all members. The certificate is used only after every member has confirmed the blob.
     /// </summary>
     /// <param name="keys">The key of each member, in the committee's order.</param>
     internal void Anticipate(BlsSecretKey[] keys)
@@ -105,7 +108,11 @@ internal sealed class ConfirmationAggregator
             return null;
 
         ImmutableArray<ushort> signers = [.. confirmations.Keys];
-        return sum.TryFinish(out BlsSignature? aggregate) && _verifier.IsSignedBy(_committee, signers, _message, aggregate.Bytes.Span)
+        if (!sum.TryFinish(out BlsSignature? aggregate))
+            return null;
+        bool isTrusted = !VerifiesOwnSignature
+            && confirmations.All(pair => pair.Value.Signer?.PublicKey == _committee.Members[pair.Key].Key);
+        return isTrusted || _verifier.IsSignedBy(_committee, signers, _message, aggregate.Bytes.Span)
             ? new ConfirmationCertificate(signers, _message, aggregate.Bytes)
             : null;
     }

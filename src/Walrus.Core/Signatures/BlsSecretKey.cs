@@ -87,6 +87,18 @@ internal sealed class BlsSecretKey
     /// </summary>
     public BlsSignature Sign(ReadOnlySpan<byte> message) => Sign(_scalar, message);
 
+    /// <summary>
+    /// Computes an HMAC-SHA-256 under this key. It proves to another holder of the key what a signature would, and costs next to nothing.
+    /// </summary>
+    public byte[] Authenticate(ReadOnlySpan<byte> message)
+    {
+        Span<byte> bytes = stackalloc byte[Length];
+        _scalar.Write(bytes);
+        byte[] code = HMACSHA256.HashData(bytes, message);
+        CryptographicOperations.ZeroMemory(bytes);
+        return code;
+    }
+
     /// <summary>Returns a string that contains only the public key, so that the secret key never appears in logs.</summary>
     public override string ToString() => $"secret key of {PublicKey}";
 

@@ -33,6 +33,7 @@ internal sealed partial class Publisher(
 {
     private readonly AccountSubmitter _submitter = submitters.For(payer);
     private readonly CommitteeWork _committeeWork = new(replica, committees);
+    private readonly UploadsFirst _uploadsFirst = new();
 
     /// <inheritdoc cref="GatewaySettings.BurnsAfterStore"/>
     public bool BurnsAfterStore { get; init; }
@@ -144,8 +145,10 @@ internal sealed partial class Publisher(
 
     private Task<PublishOutcome> RunAsync(StoreTicket store, PreparedBlob blob, CancellationToken cancellationToken)
     {
-        StoreTransactions transactions = new(store, _submitter, ledger, replica, logger);
+        StoreTransactions transactions = new(store, _submitter, ledger, replica, _uploadsFirst, logger);
         StoreExecutor executor = new(store, blob, transactions, uploader, holders, _committeeWork, replica, time, logger);
-        return executor.RunAsync(cancellationToken);
+        bool mayUploadFirst = store.Request is { IsFresh: true, FailsFast: true, Share: false, Receiver: null }
+            && _uploadsFirst.IsAllowed && uploader.CanUploadUnregistered(blob, committees.Current);
+        return executor.RunAsync(new StoreProgress(MayUploadFirst: mayUploadFirst), cancellationToken);
     }
 }

@@ -8,6 +8,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Grains.Blobs;
 using Walrus.Ledger.Objects;
+using Walrus.Ledger.Transactions;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Replication.Replica;
 
@@ -28,18 +29,31 @@ internal sealed partial class StoreExecutor(
     private StoreProgress _progress = new();
     private Purchase? _purchase;
     private Certificate? _certificate;
+    private UnregisteredUpload? _unregistered;
     private PublishOutcome? _outcome;
     private long? _uploadStartedAt;
     private int _overtakenPayments;
 
-    public async Task<PublishOutcome> RunAsync(CancellationToken cancellationToken)
+    // Whether nodes may hold columns for which no payment has been attempted.
+    private bool _hasUnpaidColumns;
+
+    public async Task<PublishOutcome> RunAsync(StoreProgress start, CancellationToken cancellationToken)
     {
+        _progress = start;
         await store.RequireCaughtUpAsync(cancellationToken);
-        while (_outcome is null)
+        try
         {
-            StoreStep step = await store.NextStepAsync(_progress);
-            cancellationToken.ThrowIfCancellationRequested();
-            await ExecuteAsync(step, cancellationToken);
+            while (_outcome is null)
+            {
+                StoreStep step = await store.NextStepAsync(_progress);
+                cancellationToken.ThrowIfCancellationRequested();
+                await ExecuteAsync(step, cancellationToken);
+            }
+        }
+        catch (Exception ex) when (_hasUnpaidColumns && ex is InsufficientConfirmationsException or OperationCanceledException)
+        {
+            await transactions.DiscardAsync();
+            throw;
         }
 
         if (store.Burns && _outcome is PublishOutcome.NewlyCreated created)
@@ -53,6 +67,8 @@ internal sealed partial class StoreExecutor(
         StoreStep.Upload upload => TraceAsync("upload", () => UploadAsync(upload, cancellationToken)),
         StoreStep.Certify certify => TraceAsync(
             "certify", () => WithinEpochAsync(certify.Committee, (_, _) => CertifyAsync(certify.Registration), cancellationToken)),
+        StoreStep.UploadFirst upload => TraceAsync("upload", () => UploadFirstAsync(upload, cancellationToken)),
+        StoreStep.RegisterAndCertify both => TraceAsync("register and certify", () => RegisterAndCertifyAsync(both)),
         StoreStep.EnsureReadable check => TraceAsync("check existing copy", () => EnsureReadableAsync(check, cancellationToken)),
         StoreStep.Extend extend => TraceAsync("extend", () => ExtendAsync(extend, cancellationToken)),
         StoreStep.ReportCreated found => ReportCreatedAsync(found),
@@ -72,18 +88,49 @@ internal sealed partial class StoreExecutor(
         // S3 keeps track of absent nodes itself, and falls back to a full blob.
         if (store.Metadata.HasColumns && store.Request is { FailsFast: false, AwaitsEveryNode: false })
             await RequireNodesAsync(cancellationToken);
+        (_progress, _hasUnpaidColumns) = (_progress with { MayUploadFirst = false }, false);
         if (await transactions.TryRegisterAsync(step) is not { } effects)
         {
             await WaitForOtherPaymentAsync(step, cancellationToken);
             return;
         }
 
-        // The blob wraps the reservation, so it is the last object created.
-        ObjectId registered = effects.Created[^1];
-        ResourceOperation operation = step.Space is null ? FromScratch : new ResourceOperation.ReuseStorage(store.EncodedLength);
-        _purchase = new Purchase(registered, operation, StoreTransactions.CostOf(effects));
-        _progress = new StoreProgress(new BlobRegistration(registered));
+        _purchase = PurchaseOf(effects, step.Space);
+        _progress = new StoreProgress(new BlobRegistration(_purchase.Object));
         _uploadStartedAt = null;
+    }
+
+    /// <summary>Makes one attempt. If it neither succeeds nor throws, the store continues with a registration.</summary>
+    private Task UploadFirstAsync(StoreStep.UploadFirst step, CancellationToken cancellationToken)
+    {
+        _progress = new StoreProgress();
+        return WithinEpochAsync(step.Committee, CollectReceiptsAsync, cancellationToken);
+
+        async Task CollectReceiptsAsync(CommitteeSnapshot committee, CancellationToken stop)
+        {
+            _hasUnpaidColumns = true;
+            try
+            {
+                _unregistered = await uploader.TryUploadUnregisteredAsync(
+                    blob, committee, transactions.NextTicket, replica.Deadlines.UploadStall, stop);
+            }
+            catch (InsufficientConfirmationsException) when (!uploader.CanUploadUnregistered(blob, committee))
+            {
+                // A node has turned out not to take shares, but it may take the columns of a registered blob.
+            }
+
+            if (_unregistered is not null)
+                _progress = new StoreProgress(ConfirmedIn: committee.Epoch, MayUploadFirst: true);
+        }
+    }
+
+    private async Task RegisterAndCertifyAsync(StoreStep.RegisterAndCertify step)
+    {
+        (_progress, _hasUnpaidColumns) = (new StoreProgress(), false);
+        if (await transactions.TryRegisterAndCertifyAsync(step, _unregistered!) is not { } effects)
+            return;
+        Purchase purchase = PurchaseOf(effects, step.Space);
+        _outcome = Created(purchase.Object, shared: null, purchase.Operation, purchase.Cost);
     }
 
     private async Task RequireNodesAsync(CancellationToken cancellationToken)
@@ -211,6 +258,11 @@ internal sealed partial class StoreExecutor(
     }
 
     private ResourceOperation FromScratch => new ResourceOperation.FromScratch(store.EncodedLength, store.Request.Epochs);
+
+    // The blob wraps the reservation, so it is the last object created.
+    private Purchase PurchaseOf(TransactionEffects effects, ObjectId? reused) => new(
+        effects.Created[^1], reused is null ? FromScratch : new ResourceOperation.ReuseStorage(store.EncodedLength),
+        StoreTransactions.CostOf(effects));
 
     /// <summary>Describes a registration that an earlier store paid for. Only clients that asked for reuse expect its names.</summary>
     private Purchase TakenOver(BlobRegistration registration)

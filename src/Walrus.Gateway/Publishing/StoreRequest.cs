@@ -49,6 +49,12 @@ internal sealed record StoreRequest
     /// <summary>Whether a store gives up as soon as too many nodes are absent, and then deletes its registration.</summary>
     public bool FailsFast { get; init; }
 
+    /// <summary>
+    /// Whether the blob's id has never been in a transaction, because the content is encrypted with a new random key and this is its first
+    /// store. Only such a blob may be uploaded before it is registered: nodes erase a blob's slivers when they learn of its deletion.
+    /// </summary>
+    public bool IsFresh { get; init; }
+
     /// <summary>Whether a full blob waits for every node that responds, and not only for a quorum.</summary>
     public bool AwaitsEveryNode { get; init; }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Walrus.Client.Writing;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Metadata;
@@ -19,35 +20,47 @@ namespace Walrus.Gateway.Publishing;
 /// cannot be canceled, because the next leader should find their effects on the ledger.
 /// </summary>
 internal sealed partial class StoreTransactions(
-    StoreTicket store, AccountSubmitter submitter, ILedgerOrderer ledger, LedgerReplica replica, ILogger logger)
+    StoreTicket store, AccountSubmitter submitter, ILedgerOrderer ledger, LedgerReplica replica, UploadsFirst uploadsFirst, ILogger logger)
 {
     private StoreRequest Request => store.Request;
 
     /// <summary>Returns a transaction's total cost. A store transfers no WAL, so <c>Cost.Other</c> is only the transaction fee.</summary>
     public static ulong CostOf(TransactionEffects effects) => effects.Cost.Storage + effects.Cost.Write + effects.Cost.Other;
 
-    public Task<TransactionEffects?> TryRegisterAsync(StoreStep.Register step)
-    {
-        if (Request.Space is { } source)
-            return source.UseAsync(store.EncodedLength, RegisterInAsync);
-        if (step.Space is { } owned)
-            return RegisterInAsync(new TransactionBuilder(), owned);
-        ReserveSpace purchase = new(store.EncodedLength, Request.Epochs);
-        return RegisterInAsync(new TransactionBuilder().Add(purchase, out ObjectArgument bought), bought);
+    /// <summary>The ticket of the account's next transaction, unless another one gets there first.</summary>
+    public ObjectId NextTicket => replica.Read(
+        machine => ObjectIds.Ticket(machine.Network, submitter.Address, machine.FindAccount(submitter.Address)?.Nonce ?? 0));
 
-        Task<TransactionEffects?> RegisterInAsync(TransactionBuilder commands, ObjectArgument space)
+    public Task<TransactionEffects?> TryRegisterAsync(StoreStep.Register step) => InSpaceAsync(step.Space, (commands, space) =>
+    {
+        ObjectArgument registered = AddRegistration(commands, space);
+        // A retry has to find the registration by its key, even if the upload fails.
+        if (Request.Key is not null)
+            commands.Add(new ReplaceAttributes(registered, Request.Attributes));
+        return TryPayAsync(commands, step);
+    });
+
+    /// <summary>
+    /// Registers and certifies an uploaded blob, in a single attempt. An aborted transaction publishes the blob's id, after which anyone
+    /// could make the nodes erase the columns by registering and deleting it. So a refusal returns null, and the upload must not be reused.
+    /// </summary>
+    public Task<TransactionEffects?> TryRegisterAndCertifyAsync(StoreStep.RegisterAndCertify step, UnregisteredUpload upload) =>
+        InSpaceAsync(step.Space, async (commands, space) =>
         {
-            BlobMetadata metadata = store.Metadata.Metadata;
-            RegisterBlob register = new(
-                space, store.Blob, metadata.ComputeRoot(), metadata.UnencodedLength, (byte)metadata.EncodingType,
-                Deletable: !Request.Permanent);
-            commands.Add(register, out ObjectArgument registered);
-            // A retry has to find the registration by its key, even if the upload fails.
-            if (Request.Key is not null)
+            ObjectArgument registered = AddRegistration(commands, space);
+            if (!Request.Attributes.Pairs.IsEmpty)
                 commands.Add(new ReplaceAttributes(registered, Request.Attributes));
-            return TryPayAsync(commands, step);
-        }
-    }
+            commands.Last = ticket => new CertifyBlob(registered, upload.CertifyFor(ticket));
+            try
+            {
+                return await TryPayAsync(commands, step);
+            }
+            catch (LedgerRefusedException)
+            {
+                // The registration that follows meets the same refusal if it lasts, and reports it.
+                return null;
+            }
+        });
 
     public async Task<TransactionEffects?> TryCertifyAsync(BlobRegistration registration, Certificate certificate)
     {
@@ -103,6 +116,23 @@ internal sealed partial class StoreTransactions(
         }
     }
 
+    /// <summary>
+    /// Has the nodes erase the columns of an abandoned upload, by registering and deleting the blob in one transaction. That also reaches
+    /// the nodes that are down, and leaves the reservation to the account. If it fails, the nodes erase the columns after two epochs.
+    /// </summary>
+    public async Task DiscardAsync()
+    {
+        try
+        {
+            await InSpaceAsync(owned: null, async (commands, space) =>
+                await submitter.SubmitOnceAsync(commands.Add(new DeleteBlob(AddRegistration(commands, space))), ledger.SubmitAsync));
+        }
+        catch (Exception ex) when (ex is LedgerRefusedException or LedgerSilentException)
+        {
+            LogNotDiscarded(logger, store.Blob, ex.Message);
+        }
+    }
+
     /// <summary>Burns the blob object. The blob remains stored even if the ledger rejects this transaction.</summary>
     public async Task BurnAsync(ObjectId blob)
     {
@@ -114,6 +144,29 @@ internal sealed partial class StoreTransactions(
         {
             LogNotBurned(logger, blob, ex.Message);
         }
+    }
+
+    /// <summary>Calls <paramref name="register"/> with the commands that provide the blob's reservation.</summary>
+    private Task<TransactionEffects?> InSpaceAsync(
+        ObjectId? owned, Func<TransactionBuilder, ObjectArgument, Task<TransactionEffects?>> register)
+    {
+        if (Request.Space is { } source)
+            return uploadsFirst.WatchAsync(source.UseAsync(store.EncodedLength, register));
+        TransactionBuilder commands = new();
+        ObjectArgument space = owned ?? default;
+        if (owned is null)
+            commands.Add(new ReserveSpace(store.EncodedLength, Request.Epochs), out space);
+        return uploadsFirst.WatchAsync(register(commands, space));
+    }
+
+    private ObjectArgument AddRegistration(TransactionBuilder commands, ObjectArgument space)
+    {
+        BlobMetadata metadata = store.Metadata.Metadata;
+        RegisterBlob register = new(
+            space, store.Blob, metadata.ComputeRoot(), metadata.UnencodedLength, (byte)metadata.EncodingType,
+            Deletable: !Request.Permanent);
+        commands.Add(register, out ObjectArgument registered);
+        return registered;
     }
 
     private async Task<TransactionEffects?> TryPayAsync(TransactionBuilder commands, StoreStep step)
@@ -134,4 +187,7 @@ internal sealed partial class StoreTransactions(
 
     [LoggerMessage(4, LogLevel.Warning, "Blob object {Blob} of an abandoned store could not be deleted: {Cause}")]
     private static partial void LogNotDeleted(ILogger logger, ObjectId blob, string cause);
+
+    [LoggerMessage(5, LogLevel.Warning, "The nodes keep the columns of the abandoned blob {Blob} for two epochs: {Cause}")]
+    private static partial void LogNotDiscarded(ILogger logger, BlobId blob, string cause);
 }

@@ -13,7 +13,8 @@ namespace Walrus.Grains.Blobs;
 /// and key, so slivers never pass through the grain.
 /// <list type="number">
 /// <item>A gateway encodes the blob to learn its id, and calls <see cref="JoinAsync"/>. One store leads, and the others wait.</item>
-/// <item>The leader calls <see cref="NextStepAsync"/> until it is done. For a new blob, the steps are register, upload and certify.</item>
+/// <item>The leader calls <see cref="NextStepAsync"/> until it is done. For a new blob, the steps are register, upload and certify.
+/// A gateway that signs for all nodes may upload first, and then register and certify in one block.</item>
 /// <item>The leader calls <see cref="FinishAsync"/>. Identical stores share its result, and a different store leads next.</item>
 /// </list>
 /// </summary>
@@ -79,6 +80,7 @@ internal sealed partial class BlobGrain(LedgerReplica replica, NetworkClock cloc
         StoreFacts facts = new(machine, terms);
         StoreStep step = ContinueRegistration(facts, progress)
             ?? ReuseEarlierStore(facts, terms)
+            ?? StoreInOneBlock(facts, progress)
             ?? new StoreStep.Register(facts.FindSpace());
 
         // A restored ledger may list blobs that the nodes have deleted, so check an earlier copy before relying on it.
@@ -129,6 +131,14 @@ internal sealed partial class BlobGrain(LedgerReplica replica, NetworkClock cloc
         // The previous leader died or gave up after it had paid, so this store takes over its registration.
         return new StoreStep.Upload(new BlobRegistration(owned.Id, missingEpochs), facts.Epoch);
     }
+
+    /// <summary>Uploads a new blob before it is paid for, which saves a block. Returns null if the blob must be registered first.</summary>
+    private static StoreStep? StoreInOneBlock(StoreFacts facts, StoreProgress progress) => progress switch
+    {
+        _ when !progress.MayUploadFirst || !facts.AllowsOneBlock => null,
+        { ConfirmedIn: null } => new StoreStep.UploadFirst(facts.Epoch),
+        _ => progress.ConfirmedIn == facts.Epoch ? new StoreStep.RegisterAndCertify(facts.FindSpace()) : null,
+    };
 
     public Task RenewAsync(Guid operation)
     {

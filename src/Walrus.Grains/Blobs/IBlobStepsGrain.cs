@@ -77,13 +77,17 @@ internal sealed record StoreTerms
 
 /// <summary>The results of a store's steps so far. The gateway sends them with each call, so a new activation can continue.</summary>
 /// <param name="Registration">The object that the store is working on.</param>
-/// <param name="ConfirmedIn">The epoch whose committee has confirmed that object.</param>
+/// <param name="ConfirmedIn">The epoch whose committee has confirmed that object, or the blob if it was uploaded first.</param>
 /// <param name="IsReadable">Whether the nodes are known to hold the copy that was certified earlier.</param>
+/// <param name="MayUploadFirst">
+/// Whether no transaction has ever named the blob's id, and the gateway can sign for all nodes. It is false after the first attempt.
+/// </param>
 [GenerateSerializer, Immutable, Alias("walrus.store-progress")]
 internal sealed record StoreProgress(
     [property: Id(0)] BlobRegistration? Registration = null,
     [property: Id(1)] Epoch? ConfirmedIn = null,
-    [property: Id(2)] bool IsReadable = false);
+    [property: Id(2)] bool IsReadable = false,
+    [property: Id(3)] bool MayUploadFirst = false);
 
 /// <summary>A blob object that is paid for, but not certified yet.</summary>
 /// <param name="Object">The object's id.</param>

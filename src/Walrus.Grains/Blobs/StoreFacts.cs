@@ -4,6 +4,7 @@ using Walrus.Core.Messages;
 using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Ledger.Events;
+using Walrus.Ledger.Networks;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
 using Walrus.Runtime.Contracts;
@@ -20,6 +21,9 @@ internal sealed class StoreFacts(LedgerMachine machine, StoreTerms terms)
     private readonly Epoch _end = machine.Epoch.Plus(terms.Epochs);
 
     public Epoch Epoch => machine.Epoch;
+
+    /// <summary>Whether the ledger has no record of the blob, and lets one transaction register and certify it.</summary>
+    public bool AllowsOneBlock => _info is null && !machine.OrdersByCommittee && machine.IsActive(Feature.OneBlockStores);
 
     public bool IsCertified(ObjectId blobObject) => _info?.Objects.GetValueOrDefault(blobObject)?.CertifiedEpoch is not null;
 

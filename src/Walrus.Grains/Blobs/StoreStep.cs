@@ -23,6 +23,14 @@ internal closed record StoreStep
     [GenerateSerializer, Immutable, Alias("walrus.store-step.certify")]
     public sealed record Certify([property: Id(0)] BlobRegistration Registration, [property: Id(1)] Epoch Committee) : StoreStep;
 
+    /// <summary>Send the slivers before anything is paid, and wait until the nodes have synced them.</summary>
+    [GenerateSerializer, Immutable, Alias("walrus.store-step.upload-first")]
+    public sealed record UploadFirst([property: Id(0)] Epoch Committee) : StoreStep;
+
+    /// <summary>Pay for a new blob object and certify it in the same transaction, which completes the store.</summary>
+    [GenerateSerializer, Immutable, Alias("walrus.store-step.register-and-certify")]
+    public sealed record RegisterAndCertify([property: Id(0)] ObjectId? Space) : StoreStep;
+
     /// <summary>Check that the committee still holds a certified blob, and upload the blob again if it does not.</summary>
     [GenerateSerializer, Immutable, Alias("walrus.store-step.ensure-readable")]
     public sealed record EnsureReadable([property: Id(0)] ObjectId? DeletableObject, [property: Id(1)] Epoch Committee) : StoreStep;

@@ -117,6 +117,9 @@ internal sealed record ProcessParts
     /// <summary>The keys that this process can read; null if it has only its own nodes' keys.</summary>
     public KeyRing? Keys { get; init; }
 
+    /// <summary>The keys of the other nodes in the cluster, or null without a cluster secret.</summary>
+    public ClusterKeys? ClusterKeys { get; init; }
+
     /// <summary>Whether the cluster's database has gone back. Outside a cluster it never has.</summary>
     public DatabaseStatus Database { get; init; } = new();
 

@@ -40,6 +40,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     private readonly ServerOptions _options;
     private readonly KeyRing _keys;
     private readonly ILedgerJournal _journal;
+    private readonly SignatureVouchers? _vouchers;
     private readonly DatabaseStatus _database;
     private readonly Genesis? _given;
     private readonly FollowerStart? _follower;
@@ -57,7 +58,9 @@ internal sealed class ServerProcess : IAsyncDisposable
     private ServerProcess(ServerOptions options, KeyRing keys, Genesis? given, DatabaseStatus database, TimeProvider time)
     {
         (_options, _keys, _given, _database) = (options, keys, given, database);
-        _journal = new StorageFactory(options).CreateJournal();
+        if (options is { ClusterSecret: { } secret, Journal: StorageKind.Postgres })
+            _vouchers = new SignatureVouchers(secret.Derive("ledger/signature-vouchers"));
+        _journal = new StorageFactory(options).CreateJournal(_vouchers);
         if (options.KeepsSharedJournal)
             _journal = new GuardedJournal(_journal, options.PostgresConnection!, database, time);
         _follower = options.Ledger is null ? null : new FollowerStart(options);
@@ -208,6 +211,7 @@ internal sealed class ServerProcess : IAsyncDisposable
             Keeper = gateway.OpenKeeper(),
             Spending = ProcessSpending.Open(_options, _keys, genesis),
             Keys = _keys,
+            ClusterKeys = sealedFounding is null ? null : new ClusterKeys(_keys),
             Database = _database,
             SealedFounding = sealedFounding?.Seal(),
             LastCopiedRun = start.LastCopiedRun,
@@ -354,7 +358,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     /// <summary>Writes the genesis to the journal if this process has just created it.</summary>
     private async Task<LedgerFounding> FoundAsync(Genesis genesis, CancellationToken cancellationToken)
     {
-        LedgerFounding founding = new(genesis, new RememberingAggregateVerifier(new BlsAggregateVerifier()));
+        LedgerFounding founding = new(genesis, new RememberingAggregateVerifier(new BlsAggregateVerifier()) { Vouchers = _vouchers });
         if (_options.Data is { Founding.IsSet: true } data)
         {
             await founding.FoundAsync(_journal, cancellationToken);

@@ -18,12 +18,13 @@ internal sealed class StorageFactory(ServerOptions options)
 
     /// <summary>Creates the journal without opening it.</summary>
     /// <exception cref="OptionException">A connection string is malformed.</exception>
-    public ILedgerJournal CreateJournal() => options.Journal switch
+    public ILedgerJournal CreateJournal(IAppendRemarks? remarks = null) => options.Journal switch
     {
         StorageKind.Local => new LocalLedgerJournal(
             options.Hardware.OpenJournal(JournalFolder(options)),
             LocalJournalOptions.Within(options.JournalSize) with { IsShared = options.IsCluster }),
-        StorageKind.Postgres => Connect(ServerOptions.PostgresName, () => new PostgresLedgerJournal(options.PostgresConnection!)),
+        StorageKind.Postgres => Connect(
+            ServerOptions.PostgresName, () => new PostgresLedgerJournal(options.PostgresConnection!, new() { Remarks = remarks })),
         StorageKind.Azure => new AzureLedgerJournal(CreateLedgerContainer()),
         _ => new MemoryLedgerJournal(),
     };

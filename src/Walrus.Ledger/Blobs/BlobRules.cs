@@ -49,7 +49,7 @@ internal static class BlobRules
         LedgerException.Require(blob.CertifiedEpoch is null, Reason.EAlreadyCertified);
         LedgerException.Require(context.Now < blob.End, Reason.EResourceBounds);
         LedgerException.Require(message.Persistence.IsDeletable == blob.Deletable, Reason.EInvalidBlobPersistenceType);
-        LedgerException.Require(!blob.Deletable || message.Persistence.DeletableObject == blob.Id, Reason.EInvalidBlobObject);
+        LedgerException.Require(!blob.Deletable || IsMeantFor(context, blob, message.Persistence.DeletableObject), Reason.EInvalidBlobObject);
 
         // For a full blob, this is the quorum that every certificate needs. A column blob needs more.
         LedgerException.Require(certified.Weight >= context.Rules.Encoding.ShardsToCertify(blob.EncodingType), Reason.ENotEnoughStake);
@@ -143,6 +143,13 @@ internal static class BlobRules
         LedgerException.Require(BlobIdDerivation.Derive(EncodingType.RS2, size, rootHash) == blob, Reason.EInvalidBlobId);
         return encodedSize;
     }
+
+    /// <summary>
+    /// Whether a certificate that names this id may certify the object. Either id makes it good for one use, so that nobody can certify a
+    /// blob again after the nodes have deleted it.
+    /// </summary>
+    private static bool IsMeantFor(TransactionContext context, BlobObject blob, ObjectId? named) =>
+        named == blob.Id || (named is { } ticket && context.State.IsActive(Feature.OneBlockStores) && context.TryUseTicket(ticket));
 
     private static bool IsSupported(TransactionContext context, EncodingType type) =>
         type == EncodingType.RS2 || (type.HasColumns() && context.State.IsActive(Features.Allowing(type)));

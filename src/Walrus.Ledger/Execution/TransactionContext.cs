@@ -25,6 +25,7 @@ internal sealed class TransactionContext
     private Transaction? _transaction;
     private ulong _firstEventPosition;
     private ulong _created;
+    private bool _hasUsedTicket;
 
     public TransactionContext(LedgerState state, ulong timestampMs, LedgerVerifiers verifiers)
     {
@@ -75,6 +76,7 @@ internal sealed class TransactionContext
         RenewalFee = renewalFee;
         _firstEventPosition = State.System.Value.NextEventPosition;
         _created = 0;
+        _hasUsedTicket = false;
         _events.Clear();
         _touched.Clear();
         Array.Clear(_costs);
@@ -93,6 +95,15 @@ internal sealed class TransactionContext
         Find(argument) as T ?? throw new LedgerException(Reason.EWrongObjectKind);
 
     public ObjectId NewObjectId() => ObjectIds.Derive(Digest.Bytes, _created++);
+
+    /// <summary>Uses up the transaction's ticket. Returns false if this id is not the ticket, or an earlier command has used it.</summary>
+    public bool TryUseTicket(ObjectId id)
+    {
+        if (_hasUsedTicket || id != ObjectIds.Ticket(Network, Sender, Transaction.Nonce))
+            return false;
+        _hasUsedTicket = true;
+        return true;
+    }
 
     public void Put(LedgerObject item)
     {

@@ -67,6 +67,12 @@ public enum Feature : ushort
     /// many shards may then be under a declared repair at once.
     /// </summary>
     BalancedBlobs = 12,
+
+    /// <summary>
+    /// Lets the certificate of a deletable blob name a transaction's ticket instead of the blob object. One transaction can then register
+    /// and certify a blob.
+    /// </summary>
+    OneBlockStores = 13,
 }
 
 /// <summary>The list of all known features.</summary>
@@ -78,7 +84,7 @@ internal static class Features
         Feature.DeniedBlobsEnd, Feature.ShortChallenges, Feature.OpenNetwork,
         Feature.AssuredRenewals, Feature.SizedChallenges, Feature.DeclaredRepairs,
         Feature.CompactBlobs, Feature.GradualExpiry, Feature.BoundedAttributes, Feature.ImmediateCapacity,
-        Feature.KeptShards, Feature.BalancedBlobs,
+        Feature.KeptShards, Feature.BalancedBlobs, Feature.OneBlockStores,
     ];
 
     /// <summary>The features since release 1.2. New networks start with them, and an older network adopts them together.</summary>
@@ -95,6 +101,7 @@ internal static class Features
     {
         // One absent node blocks every compact upload. A network of independent operators therefore enables this feature only by vote.
         Feature.CompactBlobs => !ordersByCommittee,
+        Feature.OneBlockStores => !ordersByCommittee,
         Feature.KeptShards => isProduction && !ordersByCommittee,
         _ => true,
     });

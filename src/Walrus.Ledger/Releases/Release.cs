@@ -36,7 +36,8 @@ internal readonly record struct Release(ushort Major, ushort Minor) : IComparabl
         <= Feature.DeclaredRepairs => new Release(1, 2),
         <= Feature.ImmediateCapacity => new Release(1, 3),
         Feature.KeptShards => new Release(1, 4),
-        _ => new Release(1, 5),
+        Feature.BalancedBlobs => new Release(1, 5),
+        _ => new Release(2, 0),
     };
 
     public static Release StatedIn(NodeProfile profile) => Parse(profile.Metadata.Extra.Find(ProfileKey));

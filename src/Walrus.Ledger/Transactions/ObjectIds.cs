@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
+using Walrus.Core.Bcs;
 using Walrus.Core.Identifiers;
 using Walrus.Ledger.Hashing;
+using Walrus.Ledger.Networks;
 
 namespace Walrus.Ledger.Transactions;
 
@@ -17,6 +19,19 @@ internal static class ObjectIds
         digest.CopyTo(preimage[1..]);
         BinaryPrimitives.WriteUInt64LittleEndian(preimage[(1 + Bytes32.Length)..], counter);
         return new ObjectId(LedgerHash.Of(preimage));
+    }
+
+    /// <summary>
+    /// Derives the ticket of a sender's transaction. A certificate can name it before the transaction and its objects exist, and no other
+    /// transaction has the same ticket.
+    /// </summary>
+    public static ObjectId Ticket(NetworkId network, Address sender, ulong nonce)
+    {
+        BcsWriter preimage = new(2 * Bytes32.Length + sizeof(ulong));
+        preimage.Value(network);
+        preimage.Value(sender);
+        preimage.U64(nonce);
+        return new ObjectId(LedgerHash.Tagged("walrus-cloud/ticket/1", preimage.Written.Span));
     }
 
     /// <summary>

@@ -14,6 +14,9 @@ internal sealed class TransactionBuilder
     /// <inheritdoc cref="Transaction.MaxFee"/>
     public ulong? MaxFee { get; set; }
 
+    /// <summary>Creates the last command from the transaction's <see cref="ObjectIds.Ticket"/>, which depends on the nonce.</summary>
+    public Func<ObjectId, Command>? Last { get; set; }
+
     /// <summary>Adds a command whose created objects, if any, are not used by later commands.</summary>
     public TransactionBuilder Add(Command command)
     {
@@ -35,8 +38,11 @@ internal sealed class TransactionBuilder
     }
 
     /// <summary>Builds the unsigned transaction.</summary>
-    public Transaction Build(NetworkId network, Address sender, ulong nonce, Epoch expiry) =>
-        new(network, sender, nonce, expiry, _commands, MaxFee);
+    public Transaction Build(NetworkId network, Address sender, ulong nonce, Epoch expiry)
+    {
+        IEnumerable<Command> commands = Last is null ? _commands : _commands.Append(Last(ObjectIds.Ticket(network, sender, nonce)));
+        return new Transaction(network, sender, nonce, expiry, commands, MaxFee);
+    }
 
     /// <summary>Builds and signs the transaction.</summary>
     public SignedTransaction Sign(NetworkId network, Ed25519Account account, ulong nonce, Epoch expiry)

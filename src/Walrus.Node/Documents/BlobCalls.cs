@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Walrus.Client.StorageNodes;
 using Walrus.Runtime.Http.OpenApi;
 using static Walrus.Node.Documents.Calls;
 
@@ -10,6 +11,7 @@ internal static class BlobCalls
     private const string Metadata = "/v1/blobs/{blob_id}/metadata";
     private const string Sliver = "/v1/blobs/{blob_id}/slivers/{sliver_pair_index}/{sliver_type}";
     private const string Bundle = "/v1/blobs/{blob_id}/slivers/bundle";
+    private const string Share = "/v1/blobs/{blob_id}/slivers/share";
 
     private static readonly Schema SignedIfAsked =
         new("""{"type":"object","properties":{"signed":{"$ref":"#/components/schemas/SignedMessage"}}}""");
@@ -112,6 +114,16 @@ internal static class BlobCalls
                     + "INVALID_SLIVER also when the body is not a bundle: optionally a byte 2 and the "
                     + "metadata as a byte vector, then slivers as GET returns them, 4 MiB at most. "
                     + "Plain text for a malformed path or query.")),
+        Send("PUT", Share, "putShare", "Store all of the node's slivers for a gateway of its own cluster (not in the official API)",
+            [
+                Blob,
+                Parameter.Query("confirm", "`permanent`, or the id of the deletable blob object or the ticket.", Schema.Text, "permanent"),
+                Parameter.Query("unregistered", "The column blob is not on the ledger yet.", Schema.Flag),
+                Parameter.Header(NodeShare.TokenHeader, "Proves that the sender has the node's protocol key."),
+            ],
+            Bytes("The message of the confirmation, and its authentication code."),
+            Refused(400, "The reasons for refusing a bundle. Plain text if the body is not a series of bundles with their lengths."),
+            new(403, "The token is missing or wrong.", [Content.Text])),
         .. Read(
             "/v1/blobs/{blob_id}/confirmation/permanent", "getPermanentBlobConfirmation",
             "Get the node's signature for a permanent blob", [Blob, .. Waiting], Confirmation),

@@ -123,7 +123,8 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
         Epoch end = new(Math.Max(earliest, Math.Min(noted?.Value ?? uint.MaxValue, now.Value + EpochsUnknown)));
         if (isBanned || end <= now)
             return false;
-        _unknown++;
+        if (node.Unregistered.Find(blob) is null)
+            _unknown++;
         if (noted != end)
             await WriteAsync(() => store.SetEndAsync(blob, end));
         return true;

@@ -27,4 +27,14 @@ internal static class LateWrites
         await node.Store.FlushAsync();
         return true;
     }
+
+    /// <summary>
+    /// Completes a write that preceded its blob's registration. The recorded end epoch has the blob reviewed, and deleted if no transaction
+    /// has come by then.
+    /// </summary>
+    public static async ValueTask KeepUnregisteredAsync(this LocalNode node, LedgerReplica replica, BlobId blob)
+    {
+        if (node.Store.FindEnd(blob) is null)
+            await node.Store.SetEndAsync(blob, replica.Read(static machine => machine.Epoch).Plus(BlobReview.EpochsUnknown));
+    }
 }

@@ -79,7 +79,8 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
             context, outcome == StoreOutcome.Stored ? StatusCodes.Status201Created : StatusCodes.Status200OK, signed);
     }
 
-    private static BlobPersistence? Persistence(HttpContext context) => context.Request.Query["confirm"] switch
+    /// <summary>Reads the registration that the request wants confirmed, or null if it wants no confirmation.</summary>
+    public static BlobPersistence? Persistence(HttpContext context) => context.Request.Query["confirm"] switch
     {
         [] => null,
         ["permanent"] => BlobPersistence.Permanent,

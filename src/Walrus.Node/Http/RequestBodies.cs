@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -31,6 +32,34 @@ internal sealed class RequestBodies(MemoryBudget budget, TimeSpan budgetWait)
         if (declared is > FirstBuffer and int length)
             return await CopyLargeAndUseAsync(context, first, length, use);
         return await CopyAndUseAsync(context, first, PooledBytes.Rent(declared ?? Math.Min(FirstBuffer, limit)), limit, use);
+    }
+
+    /// <summary>
+    /// Reads a body that consists of parts, each after its length as a little-endian 32-bit number. Each part is passed to
+    /// <paramref name="use"/> while it is still in the processor's cache, and only one is in memory at a time.
+    /// </summary>
+    public async Task UseEachAsync<T>(HttpContext context, int limit, int partLimit, Func<ReadOnlyMemory<byte>, ValueTask<T>> use)
+    {
+        Admit(context, limit);
+        Stream body = context.Request.Body;
+        byte[] prefix = new byte[sizeof(int)];
+        while (await body.ReadAsync(prefix.AsMemory(0, 1), context.RequestAborted) > 0)
+        {
+            await FillAsync(prefix.AsMemory(1));
+            int length = BinaryPrimitives.ReadInt32LittleEndian(prefix);
+            if (length <= 0 || length > partLimit)
+                throw RefusalException.Malformed($"a part of the body must have 1 to {partLimit} bytes, not {length}");
+            using MemoryLease lease = await TakeMemoryAsync(length, context.RequestAborted);
+            using NativeMemoryBlock part = NativePool.Rent(length);
+            await FillAsync(part.Slice(0, length));
+            await use(part.Slice(0, length));
+        }
+
+        async ValueTask FillAsync(Memory<byte> buffer)
+        {
+            if (await body.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, context.RequestAborted) < buffer.Length)
+                throw RefusalException.Malformed("the body ends within a part");
+        }
     }
 
     private static async Task<T> UseInPlaceAsync<T>(

@@ -63,6 +63,8 @@ internal static class StorageNodeEndpoints
             Map("/v1/blobs/{blob_id}/slivers/symbols", Reading, bundles.GetSymbolsAsync, "read symbols");
         }
 
+        if (node is IShareNode sharing)
+            Map("/v1/blobs/{blob_id}/slivers/share", Writing, new ShareHandler(sharing, bodies).PutAsync, "store");
         if (node is IListingNode listing)
             Map("/v1/blobs/{blob_id}/slivers/status", Reading, new InventoryHandler(listing).GetAsync, "check slivers");
         return routes;

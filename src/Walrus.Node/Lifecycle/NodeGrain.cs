@@ -5,6 +5,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Parameters;
 using Walrus.Grains.Nodes;
+using Walrus.Ledger;
 using Walrus.Ledger.Blobs;
 using Walrus.Node.Challenges;
 using Walrus.Node.Expiry;
@@ -74,10 +75,14 @@ internal sealed class NodeGrain : Grain, INodeGrain
 
     public override Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) => _ledger.KeepAsync(now: true);
 
-    public Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject) => ConfirmAsync(blob, deletableObject, signs: true);
+    public Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject) =>
+        ConfirmAsync(blob, deletableObject, isRegistered: true, signs: true);
 
     public Task<ConfirmationReply> ConfirmUnsignedAsync(BlobId blob, ObjectId? deletableObject) =>
-        ConfirmAsync(blob, deletableObject, signs: false);
+        ConfirmAsync(blob, deletableObject, isRegistered: true, signs: false);
+
+    public Task<ConfirmationReply> ConfirmUnregisteredAsync(BlobId blob, ObjectId? ticket) =>
+        ConfirmAsync(blob, ticket, isRegistered: false, signs: false);
 
     public Task<byte[]?> SignCheckpointAsync(ulong height) =>
         _node.Stopped ? throw new NodeUnavailableException(_node.Name) : Task.Run(() => _checkpoints.SignAsync(_node, height));
@@ -138,7 +143,7 @@ internal sealed class NodeGrain : Grain, INodeGrain
     private ShardReport ReportOfOwned(ShardIndex shard) =>
         _node.Shards.Repair.Covered?.Contains(shard) == false ? new ShardReport(shard, ShardStatus.InTransfer, 0) : _node.ReportOf(shard);
 
-    private async Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject, bool signs)
+    private async Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject, bool isRegistered, bool signs)
     {
         StorageConfirmation confirmation = new(blob, new BlobPersistence(deletableObject));
         Task<SignedMessage>? signing;
@@ -148,11 +153,13 @@ internal sealed class NodeGrain : Grain, INodeGrain
         {
             _node.ThrowIfStopped();
             store = _node.Store.StoreId;
-            (epoch, ConfirmationRefusal refusal) =
-                _replica.Read(machine => (machine.Epoch, Registration(machine.FindBlob(blob), deletableObject, machine.Epoch)));
+            (epoch, ConfirmationRefusal refusal) = _replica.Read(machine =>
+                (machine.Epoch, isRegistered ? Registration(machine, blob, deletableObject) : Novelty(machine, blob)));
             if (refusal != ConfirmationRefusal.None)
                 return new ConfirmationReply(refusal, null, null);
-            if (_node.Deletions.Contains(blob) || !_node.Store.ContainsMetadata(blob) || !AllShardsHold(blob))
+            if (_node.Deletions.Contains(blob) || !_node.Store.ContainsMetadata(blob) || !AllShardsHold(blob, isRegistered))
+                return new ConfirmationReply(ConfirmationRefusal.MissingSlivers, null, null);
+            if (!isRegistered && !IsKeptBeyond(blob, epoch))
                 return new ConfirmationReply(ConfirmationRefusal.MissingSlivers, null, null);
             // The signature is computed during the flush, but is returned only after the flush completes.
             ValueTask flush = _node.Store.FlushAsync();
@@ -177,10 +184,14 @@ internal sealed class NodeGrain : Grain, INodeGrain
         () => SignedMessage.Sign(_node.KeyIn(_replica, epoch), epoch, confirmation), CancellationToken.None,
         TaskCreationOptions.PreferFairness, TaskScheduler.Default);
 
-    private bool AllShardsHold(BlobId blob)
+    /// <summary>Whether unregistered columns outlive an epoch. They do not if the node was far behind when they arrived.</summary>
+    private bool IsKeptBeyond(BlobId blob, Epoch epoch) => _node.Store.FindEnd(blob) > epoch && !_node.Ended.ContainsKey(blob);
+
+    private bool AllShardsHold(BlobId blob, bool isRegistered)
     {
         CommitteeSnapshot committee = _committees.Current;
-        EncodingType encoding = _replica.Read(machine => machine.EncodingOf(blob));
+        // Only column blobs precede their registration, and both of their encodings have the same axes.
+        EncodingType encoding = isRegistered ? _replica.Read(machine => machine.EncodingOf(blob)) : EncodingType.Balanced;
         HashSet<SliverKey> held = [.. _node.Store.ListSlivers(blob)];
         return _committees.ShardsOf(_node.Name) is { IsEmpty: false } shards && shards.All(Holds);
 
@@ -188,11 +199,19 @@ internal sealed class NodeGrain : Grain, INodeGrain
             _node.Shards.TakesWrites(shard, committee) && encoding.Axes().All(axis => held.Contains(new SliverKey(blob, shard, axis)));
     }
 
-    private static ConfirmationRefusal Registration(BlobInfo? info, ObjectId? deletableObject, Epoch now)
+    /// <summary>
+    /// Refuses an unregistered upload of a blob that the ledger knows, because another object's deletion could erase it. A certified blob
+    /// passes, since a slow node finishes after the transaction.
+    /// </summary>
+    private static ConfirmationRefusal Novelty(LedgerMachine machine, BlobId blob) =>
+        machine.FindBlob(blob) is null || machine.IsCertified(blob) ? ConfirmationRefusal.None : ConfirmationRefusal.NotRegistered;
+
+    private static ConfirmationRefusal Registration(LedgerMachine machine, BlobId blob, ObjectId? deletableObject)
     {
+        BlobInfo? info = machine.FindBlob(blob);
         if (info?.Invalid is not null)
             return ConfirmationRefusal.Invalid;
-        bool registered = info?.IsConfirmable(deletableObject, now) ?? false;
+        bool registered = info?.IsConfirmable(deletableObject, machine.Epoch) ?? false;
         return registered ? ConfirmationRefusal.None : ConfirmationRefusal.NotRegistered;
     }
 }

@@ -17,6 +17,15 @@ using Walrus.Storage.Slivers;
 
 namespace Walrus.Node.Services;
 
+/// <summary>What a node knows about the sender of a bundle.</summary>
+/// <param name="IsOwn">Whether this process has encoded the slivers, so that only their shape is checked.</param>
+/// <param name="IsRegistered">False if a gateway that has the node's key sends columns before it registers their blob.</param>
+internal readonly record struct BundleSource(bool IsOwn, bool IsRegistered = true)
+{
+    /// <summary>The metadata that this process's encoder has computed, or null.</summary>
+    public VerifiedBlobMetadata? Metadata { get; init; }
+}
+
 /// <summary>
 /// Writes uploads to a node's store, individually, in bundles, or after waiting for their registration (HTTP API 7.1, 7.2). The node
 /// confirms whatever its store holds, so metadata must match the blob id, and slivers from another process must match the metadata.
@@ -76,7 +85,7 @@ internal sealed partial class SliverIntake
     }
 
     /// <summary>Stores a bundle directly from this process's encoder, with the metadata that the encoder computed.</summary>
-    public async ValueTask PutOwnBundleAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] pieces)
+    public async ValueTask PutOwnBundleAsync(VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] pieces, bool isRegistered)
     {
         using NativeMemoryBlock body = NativePool.Rent(pieces.Sum(static piece => piece.Length));
         int length = 0;
@@ -86,30 +95,26 @@ internal sealed partial class SliverIntake
             length += piece.Length;
         }
 
-        await PutBundleAsync(metadata.BlobId, body.Slice(0, length), isOwn: true, metadata, CancellationToken.None);
+        BundleSource source = new(IsOwn: true, isRegistered) { Metadata = metadata };
+        await PutBundleAsync(metadata.BlobId, body.Slice(0, length), source, CancellationToken.None);
     }
 
     public async ValueTask<StoreOutcome> PutBundleAsync(
-        BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, VerifiedBlobMetadata? encoded, CancellationToken cancellationToken)
+        BlobId blob, ReadOnlyMemory<byte> body, BundleSource source, CancellationToken cancellationToken)
     {
         SliverBundle bundle = ParseBundle(body);
-        await Registrations.RequireRegisteredAsync(blob, cancellationToken);
-        (List<Sliver> slivers, List<SliverPayload> payloads) = Lacking(blob, bundle);
-        VerifiedBlobMetadata? known = await _metadata.FindAsync(blob, cancellationToken);
-        if (known is null && bundle.Metadata.IsEmpty)
-            throw MetadataMissing(blob);
-        if (known is not null && slivers.Count == 0)
-            return StoreOutcome.AlreadyStored;
+        bool isUnregistered = !source.IsRegistered && _replica.Read(machine => machine.FindBlob(blob) is null);
+        if (isUnregistered)
+            _node.Unregistered.GetOrAdd(blob, this);
+        else
+            await Registrations.RequireRegisteredAsync(blob, cancellationToken);
 
-        // In-process slivers bypass the work pool. They would otherwise hold their memory while waiting behind the next blob's encoding.
-        ValueTask<int> put = isOwn ? VerifyAndPut() : await _work.RunAsync(VerifyAndPut, cancellationToken);
-        return await CompleteAsync(blob, await put > 0, cancellationToken);
-
-        ValueTask<int> VerifyAndPut()
-        {
-            Verify(slivers, known ?? encoded ?? VerifyMetadata(blob, bundle.Metadata), isOwn);
-            return _node.Store.PutSliversAsync(blob, known is null ? bundle.Metadata : default, payloads, cancellationToken);
-        }
+        bool isNew = await StoreLackingAsync(blob, bundle, source, cancellationToken);
+        if (isUnregistered)
+            await _node.KeepUnregisteredAsync(_replica, blob);
+        else if (isNew)
+            await CompleteAsync(blob, isNew, cancellationToken);
+        return isNew ? StoreOutcome.Stored : StoreOutcome.AlreadyStored;
     }
 
     public async ValueTask<StoreOutcome> PutPendingMetadataAsync(
@@ -146,38 +151,61 @@ internal sealed partial class SliverIntake
             throw NotAssigned(shard);
     }
 
-    /// <summary>Returns the slivers of a bundle that the store lacks, both parsed for verification and as payloads to store.</summary>
-    private (List<Sliver> Slivers, List<SliverPayload> Payloads) Lacking(BlobId blob, SliverBundle bundle)
+    /// <summary>Verifies and stores the entries that the store lacks. Returns false if there are none.</summary>
+    private async ValueTask<bool> StoreLackingAsync(BlobId blob, SliverBundle bundle, BundleSource source, CancellationToken stop)
+    {
+        List<(ShardIndex Shard, BundledSliver Entry)> lacking = Lacking(blob, bundle);
+        VerifiedBlobMetadata? known = await _metadata.FindAsync(blob, stop);
+        if (known is null && bundle.Metadata.IsEmpty)
+            throw MetadataMissing(blob);
+        if (known is not null && lacking.Count == 0)
+            return false;
+
+        // In-process slivers bypass the work pool. They would otherwise hold their memory while waiting behind the next blob's encoding.
+        return await (source.IsOwn ? VerifyAndPut() : await _work.RunAsync(VerifyAndPut, stop)) > 0;
+
+        ValueTask<int> VerifyAndPut()
+        {
+            VerifiedBlobMetadata metadata = known ?? source.Metadata ?? VerifyMetadata(blob, bundle.Metadata);
+            if (!source.IsRegistered && !metadata.HasColumns)
+                throw Refuse(StorageNodeReason.NotRegistered, $"blob {blob} is a full blob, which must be registered first");
+            Verify(lacking.ConvertAll(static sliver => sliver.Entry.Sliver), metadata, source.IsOwn);
+            int cached = CountCachedSlivers(metadata.EncodingType, bundle);
+            List<SliverPayload> payloads = lacking.ConvertAll(sliver => ToPayload(sliver.Shard, sliver.Entry, cached));
+            return _node.Store.PutSliversAsync(blob, known is null ? bundle.Metadata : default, payloads, stop);
+        }
+    }
+
+    /// <summary>Returns the slivers of a bundle that the store lacks.</summary>
+    private List<(ShardIndex Shard, BundledSliver Entry)> Lacking(BlobId blob, SliverBundle bundle)
     {
         CommitteeSnapshot committee = _committees.Current;
-        int cachedSlivers = CountCachedSlivers(blob, bundle);
         HashSet<SliverKey> held = [.. _node.Store.ListSlivers(blob)];
-        List<Sliver> slivers = new(bundle.Slivers.Count);
-        List<SliverPayload> payloads = new(bundle.Slivers.Count);
-        foreach ((Sliver sliver, ReadOnlyMemory<byte> bcs) in bundle.Slivers)
+        List<(ShardIndex, BundledSliver)> lacking = new(bundle.Slivers.Count);
+        foreach (BundledSliver entry in bundle.Slivers)
         {
-            ShardIndex shard = _parameters.ShardOf(_parameters.PairOf(sliver.Index, sliver.Axis), blob);
+            ShardIndex shard = _parameters.ShardOf(_parameters.PairOf(entry.Sliver.Index, entry.Sliver.Axis), blob);
             RequireWritable(shard, committee);
-            if (held.Contains(new SliverKey(blob, shard, sliver.Axis)))
-                continue;
-            slivers.Add(sliver);
-            payloads.Add(new SliverPayload(shard, sliver.Axis, bcs)
-            {
-                IsRarelyRead = sliver.Axis != Axis.Primary || sliver.Index.Value >= cachedSlivers,
-            });
+            if (!held.Contains(new SliverKey(blob, shard, entry.Sliver.Axis)))
+                lacking.Add((shard, entry));
         }
 
-        return (slivers, payloads);
+        return lacking;
     }
+
+    private static SliverPayload ToPayload(ShardIndex shard, BundledSliver entry, int cachedSlivers) =>
+        new(shard, entry.Sliver.Axis, entry.Bcs)
+        {
+            IsRarelyRead = entry.Sliver.Axis != Axis.Primary || entry.Sliver.Index.Value >= cachedSlivers,
+        };
 
     /// <summary>
     /// Returns how many primary slivers to keep in the page cache, counting from sliver 0. Only the leading slivers are worth caching,
     /// because they contain the blob's unencoded bytes.
     /// </summary>
-    private int CountCachedSlivers(BlobId blob, SliverBundle bundle)
+    private int CountCachedSlivers(EncodingType type, SliverBundle bundle)
     {
         // Skip large bundles of columns, because copying them into the cache costs more than it saves.
-        EncodingType type = _replica.Read(machine => machine.EncodingOf(blob));
         bool isSkipped = type.HasColumns() && bundle.Slivers.Sum(static entry => entry.Bcs.Length) >= LongBundleBytes;
         return isSkipped ? 0 : _parameters.ShardsToRead(type);
     }

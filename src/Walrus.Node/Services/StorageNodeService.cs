@@ -32,7 +32,7 @@ namespace Walrus.Node.Services;
 /// Implements a storage node. It validates uploads against the ledger's replica and the blob's metadata, appends them to the store, and
 /// asks the node's grain to sign. Verification runs on a bounded pool, never in a grain's turn.
 /// </summary>
-internal sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcessNode, IListingNode
+internal sealed class StorageNodeService : IStorageNode, IBundleNode, IShareNode, IInProcessNode, IListingNode
 {
     private static readonly long ExpansionBytes = Math.Min(MemoryPlan.Current.NodeBufferBytes, 64L << 20);
     private static readonly TimeSpan MaxRegistrationWait = TimeSpan.FromSeconds(5);
@@ -124,7 +124,16 @@ internal sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcess
 
     ValueTask<StoreOutcome> IBundleNode.PutBundleAsync(
         BlobId blob, ReadOnlyMemory<byte> body, bool isOwn, CancellationToken cancellationToken) =>
-        _intake.PutBundleAsync(blob, body, isOwn, encoded: null, cancellationToken);
+        _intake.PutBundleAsync(blob, body, new BundleSource(isOwn), cancellationToken);
+
+    BlsSecretKey IShareNode.Key => _node.KeyIn(_replica);
+
+    ValueTask<StoreOutcome> IShareNode.PutBundleAsync(
+        BlobId blob, ReadOnlyMemory<byte> body, BundleSource source, CancellationToken cancellationToken) =>
+        _intake.PutBundleAsync(blob, body, source, cancellationToken);
+
+    async Task<byte[]> IShareNode.ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence, bool isRegistered) =>
+        RequireConfirmed(await RequestUnsignedAsync(blob, persistence, isRegistered), blob, persistence.DeletableObject).Message!;
 
     async ValueTask<LentSlivers> IBundleNode.GetBundleAsync(
         BlobId blob, Axis axis, IReadOnlyList<SliverPairIndex> pairs, CancellationToken cancellationToken)
@@ -157,13 +166,13 @@ internal sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcess
         TryLendAsync<IMemoryOwner<byte>>(async () => await GetMetadataAsync(blob, cancellationToken), cancellationToken);
 
     async Task<NodeConfirmation?> IInProcessNode.TryStoreAsync(
-        VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
+        VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence, bool isRegistered)
     {
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("store at node");
         try
         {
-            await _intake.PutOwnBundleAsync(metadata, bundle);
-            return await ConfirmUnsignedAsync(metadata.BlobId, persistence);
+            await _intake.PutOwnBundleAsync(metadata, bundle, isRegistered);
+            return await ConfirmUnsignedAsync(metadata.BlobId, persistence, isRegistered);
         }
         catch (Exception exception)
         {
@@ -178,7 +187,7 @@ internal sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcess
         using Activity? trace = WalrusTelemetry.Activities.StartActivity("confirm at node");
         try
         {
-            return await ConfirmUnsignedAsync(blob, persistence);
+            return await ConfirmUnsignedAsync(blob, persistence, isRegistered: true);
         }
         catch (Exception exception)
         {
@@ -263,17 +272,7 @@ internal sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcess
             reply = await RequestConfirmationAsync(blob, deletable);
         }
 
-        return reply.Refusal switch
-        {
-            ConfirmationRefusal.None => new SignedMessage(reply.Message, reply.Signature),
-            ConfirmationRefusal.NotRegistered => throw Refuse(
-                StorageNodeReason.NotRegistered,
-                deletable is null
-                    ? $"blob {blob} is not registered as permanent"
-                    : $"blob {blob} is not registered as the deletable object {deletable}"),
-            ConfirmationRefusal.Invalid => throw Refuse(StorageNodeReason.InvalidBlob, $"blob {blob} was found to be inconsistent"),
-            _ => throw Refuse(StorageNodeReason.MissingSlivers, $"this node does not have all of its slivers of blob {blob} yet"),
-        };
+        return new SignedMessage(RequireConfirmed(reply, blob, deletable).Message, reply.Signature);
     }
 
     /// <inheritdoc/>
@@ -343,13 +342,29 @@ internal sealed class StorageNodeService : IStorageNode, IBundleNode, IInProcess
     /// Returns the node's unsigned confirmation, or null if the node refuses. After a refusal, the uploader falls back to the HTTP
     /// endpoint, which stores any buffered slivers and reports the reason.
     /// </summary>
-    private async Task<NodeConfirmation?> ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence)
+    private async Task<NodeConfirmation?> ConfirmUnsignedAsync(BlobId blob, BlobPersistence persistence, bool isRegistered)
     {
-        ConfirmationReply reply = await Grain.ConfirmUnsignedAsync(blob, persistence.DeletableObject);
+        ConfirmationReply reply = await RequestUnsignedAsync(blob, persistence, isRegistered);
         return reply is { Refusal: ConfirmationRefusal.None, Message: { } message }
             ? new NodeConfirmation(message, _node.KeyIn(_replica, ProtocolMessage.ParsePrefix(message).Epoch))
             : null;
     }
+
+    private Task<ConfirmationReply> RequestUnsignedAsync(BlobId blob, BlobPersistence persistence, bool isRegistered) => isRegistered
+        ? Grain.ConfirmUnsignedAsync(blob, persistence.DeletableObject)
+        : Grain.ConfirmUnregisteredAsync(blob, persistence.DeletableObject);
+
+    private static ConfirmationReply RequireConfirmed(ConfirmationReply reply, BlobId blob, ObjectId? deletable) => reply.Refusal switch
+    {
+        ConfirmationRefusal.None => reply,
+        ConfirmationRefusal.NotRegistered => throw Refuse(
+            StorageNodeReason.NotRegistered,
+            deletable is null
+                ? $"blob {blob} is not registered as permanent"
+                : $"blob {blob} is not registered as the deletable object {deletable}"),
+        ConfirmationRefusal.Invalid => throw Refuse(StorageNodeReason.InvalidBlob, $"blob {blob} was found to be inconsistent"),
+        _ => throw Refuse(StorageNodeReason.MissingSlivers, $"this node does not have all of its slivers of blob {blob} yet"),
+    };
 
     private async ValueTask<ConfirmationReply> RequestConfirmationAsync(BlobId blob, ObjectId? deletable)
     {

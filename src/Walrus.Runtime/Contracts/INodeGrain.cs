@@ -17,9 +17,16 @@ internal interface INodeGrain : IGrainWithStringKey
     [Alias("confirm"), ReadOnly]
     Task<ConfirmationReply> ConfirmAsync(BlobId blob, ObjectId? deletableObject);
 
-    /// <summary>Works like <see cref="ConfirmAsync"/>, but leaves the signing to the caller, which must be in the node's process.</summary>
+    /// <summary>Works like <see cref="ConfirmAsync"/>, but leaves the signing to the caller, which must have the node's key.</summary>
     [Alias("confirm-unsigned"), ReadOnly]
     Task<ConfirmationReply> ConfirmUnsignedAsync(BlobId blob, ObjectId? deletableObject);
+
+    /// <summary>
+    /// Works like <see cref="ConfirmUnsignedAsync"/> for a column blob that is not on the ledger yet. The node keeps the columns beyond the
+    /// epoch of the confirmation.
+    /// </summary>
+    [Alias("confirm-unregistered"), ReadOnly]
+    Task<ConfirmationReply> ConfirmUnregisteredAsync(BlobId blob, ObjectId? ticket);
 
     /// <summary>
     /// Signs the block at this height, which the node's process executed itself, and returns the BCS-encoded signed message. Returns null

@@ -17,6 +17,9 @@ internal sealed class RememberingAggregateVerifier(IAggregateVerifier inner) : I
     private readonly Dictionary<Bytes32, bool> _answers = [];
     private readonly Queue<Bytes32> _order = new();
 
+    /// <summary>The checks that this process shares with its cluster, or null if it shares none.</summary>
+    public SignatureVouchers? Vouchers { get; init; }
+
     /// <inheritdoc/>
     public bool IsSignedBy(
         CertifyingCommittee committee, ImmutableArray<ushort> signers, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature)
@@ -28,7 +31,11 @@ internal sealed class RememberingAggregateVerifier(IAggregateVerifier inner) : I
                 return known;
         }
 
+        if (Vouchers?.IsVouchedFor(question) == true)
+            return true;
         bool answer = inner.IsSignedBy(committee, signers, message, signature);
+        if (answer)
+            Vouchers?.Vouch(question);
         Remember(question, answer);
         return answer;
     }

@@ -82,6 +82,7 @@ internal sealed class BlobNetwork(
             Space = usesSpare ? spare : null,
             Attributes = blob.Attributes,
             AwaitsEveryNode = true,
+            IsFresh = blob is { Plan.HasNewKeys: true, Existing: null } && !isRetry,
         };
         if (await PublishAsync(blob, request, cancellationToken) is not { } outcome)
             return null;

@@ -49,6 +49,9 @@ internal sealed record StorePlan(StorePurpose Purpose, BucketEncoding Encoding =
     /// <summary>Whether all files are encrypted, so that no one can link to them by a blob id or a quilt patch id.</summary>
     public bool IsEncrypted { get; init; }
 
+    /// <summary>Whether the files have just been encrypted with new random keys, so that nobody has seen their blob before.</summary>
+    public bool HasNewKeys => Purpose == StorePurpose.Upload && IsEncrypted;
+
     /// <summary>Whether several files are concatenated into a pack. Otherwise they form a quilt, which must be full.</summary>
     public bool MakesPack { get => field || Encoding != BucketEncoding.Full; init; }
 

@@ -134,6 +134,7 @@ public sealed class ReadAheadTests : ReadingNetwork
         public Task<NodeConfirmation?> TryConfirmAsync(BlobId blob, BlobPersistence persistence) => throw new NotSupportedException();
 
         public Task<NodeConfirmation?> TryStoreAsync(
-            VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence) => throw new NotSupportedException();
+            VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence, bool isRegistered) =>
+            throw new NotSupportedException();
     }
 }

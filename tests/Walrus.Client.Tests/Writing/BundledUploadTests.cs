@@ -215,7 +215,7 @@ public sealed class BundledUploadTests : IAsyncLifetime
             Task.FromResult<NodeConfirmation?>(null);
 
         public Task<NodeConfirmation?> TryStoreAsync(
-            VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence)
+            VerifiedBlobMetadata metadata, ReadOnlyMemory<byte>[] bundle, BlobPersistence persistence, bool isRegistered)
         {
             Interlocked.Add(ref _receivedBytes, bundle.Sum(static piece => piece.Length));
             Called.TrySetResult();

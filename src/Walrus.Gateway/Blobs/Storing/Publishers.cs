@@ -87,6 +87,11 @@ internal sealed class Publishers
         Known = Get<BlobReader>().Known,
         OnNodeFailure = Get<RequestEvidence>().NoteFailedUpload,
         OnNoQuorum = Get<RequestEvidence>().NoteFailedRequest,
+        // This process executes the block too. Unless the orderer vouches for the certificate, it is best verified during the upload.
+        VerifiesOwnSignatures = () => Get<LedgerReplica>().IsLed || Get<LedgerFounding>().Signatures is not RememberingAggregateVerifier
+        {
+            Vouchers: not null,
+        },
     };
 
     private T Get<T>() where T : notnull => _services.GetRequiredService<T>();

@@ -6,25 +6,34 @@ namespace Walrus.Storage.Postgres.Journals;
 
 /// <summary>
 /// Caches the small records that arrive in append notifications, which saves followers a round trip. A notification consists of the first
-/// position and then each record in Base64, separated by spaces. Records that are not cached are read from the table.
+/// position and then each record in Base64, separated by spaces. A remark may follow, in Base64 after an exclamation mark.
+/// Records that are not cached are read from the table.
 /// </summary>
 internal sealed class AnnouncedRecords
 {
     // PostgreSQL rejects a notification payload of 8000 bytes or more.
     private const int MaxNoticeLength = 7_900;
     private const int MaxKept = 64;
+    private const string RemarkStart = " !";
 
     private readonly Queue<JournalRecord> _records = [];
 
     // The position after the last notification's records, or -1 if that notification had none.
     private long _end = -1;
 
-    /// <summary>Builds the notification for an append. It is empty if the records are too large.</summary>
-    public static string ToNotice(long position, IReadOnlyList<ReadOnlyMemory<byte>> records) =>
-        records.Sum(static record => Base64.GetMaxEncodedToUtf8Length(record.Length) + 1L) > MaxNoticeLength
-            ? ""
-            : string.Join(' ', [position.ToString(CultureInfo.InvariantCulture), .. records.Select(
-                static record => Convert.ToBase64String(record.Span))]);
+    /// <summary>Builds the notification for an append. It leaves out the records if they are too large.</summary>
+    public static string ToNotice(long position, IReadOnlyList<ReadOnlyMemory<byte>> records, ReadOnlySpan<byte> remark = default)
+    {
+        string end = remark.IsEmpty ? "" : RemarkStart + Convert.ToBase64String(remark);
+        if (records.Sum(static record => Base64.GetMaxEncodedToUtf8Length(record.Length) + 1L) + end.Length > MaxNoticeLength)
+            return end;
+        IEnumerable<string> words = records.Select(static record => Convert.ToBase64String(record.Span));
+        return string.Join(' ', words.Prepend(position.ToString(CultureInfo.InvariantCulture))) + end;
+    }
+
+    /// <summary>Returns the remark of a notification, which is empty if there is none or it is malformed.</summary>
+    public static byte[] RemarkOf(string notice) =>
+        notice.Split(RemarkStart) is [_, string remark] && Base64.IsValid(remark) ? Convert.FromBase64String(remark) : [];
 
     /// <summary>Caches the records in a notification. Malformed notifications are ignored.</summary>
     public void Add(string notice)

@@ -27,6 +27,9 @@ internal sealed record PostgresJournalOptions
     /// <summary>How long a pruning waits for that of another process.</summary>
     public TimeSpan PruningPatience { get; init; } = TimeSpan.FromHours(1);
 
+    /// <summary>The source and receiver of the remarks in notifications, or null if there are none.</summary>
+    public IAppendRemarks? Remarks { get; init; }
+
     /// <summary>The clock for all of these intervals.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 }

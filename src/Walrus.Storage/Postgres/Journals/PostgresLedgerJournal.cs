@@ -235,7 +235,7 @@ internal sealed partial class PostgresLedgerJournal : ILedgerJournal
         try
         {
             byte[][] bytes = [.. records.Select(static record => record.ToArray())];
-            object[] values = [head, chains, bytes, session.Process, AnnouncedRecords.ToNotice(head, records)];
+            object[] values = [head, chains, bytes, session.Process, AnnouncedRecords.ToNotice(head, records, _options.Remarks?.Take())];
             object? added = await session.WriteAsync(_schema.Append, values, CancellationToken.None);
             if (added is 0L)
             {

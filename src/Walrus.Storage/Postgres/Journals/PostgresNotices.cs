@@ -101,6 +101,7 @@ internal sealed class PostgresNotices : IAsyncDisposable
     private void Hear(NpgsqlNotificationEventArgs notice)
     {
         _sender = notice.PID;
+        _options.Remarks?.Hear(AnnouncedRecords.RemarkOf(notice.Payload));
         Records.Add(_checked == (notice.PID, true) ? notice.Payload : "");
         _appended.Set();
     }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Walrus.Client.Buffers;
+using Walrus.Client.Committees;
 using Walrus.Client.StorageNodes;
 using Walrus.Client.Work;
 using Walrus.Client.Writing;
@@ -34,9 +35,10 @@ internal sealed class TestPublisher : ILedgerOrderer
     private int _registrations;
     private int _certificates;
 
+    /// <param name="hasNodeKeys">Whether the publisher belongs to the nodes' cluster, and so may sign for them.</param>
     public TestPublisher(
         WalrusNetwork network, Func<HttpRequestMessage, Task<HttpResponseMessage?>>? look = null, BlobUploaderOptions? options = null,
-        TimeProvider? time = null, SilentProcesses? silent = null)
+        TimeProvider? time = null, SilentProcesses? silent = null, bool hasNodeKeys = false)
     {
         _network = network;
         IServiceProvider services = network.Services(0);
@@ -46,7 +48,11 @@ internal sealed class TestPublisher : ILedgerOrderer
         Account = services.GetRequiredService<ProcessAccount>().Account;
         WatchedConnector way =
             new(services.GetRequiredService<IStorageNodeConnector>(), look ?? (static _ => Task.FromResult<HttpResponseMessage?>(null)));
-        StorageNodeClients clients = new(way, new RedStuffParameters(network.LedgerGenesis.Shards), TimeProvider.System);
+        StorageNodeClients clients = new(way, new RedStuffParameters(network.LedgerGenesis.Shards), TimeProvider.System)
+        {
+            Locate = id => hasNodeKeys && committees.Locate(id) is { } member ? WithNetworkKey(member) : null,
+            FindClusterKey = (node, _) => network.Keys.Protocol(node),
+        };
         BlobUploader uploader = new(
             clients,
             new MemoryBudget(64 << 20, TimeProvider.System),
@@ -70,6 +76,9 @@ internal sealed class TestPublisher : ILedgerOrderer
             Silent = silent ?? services.GetRequiredService<SilentProcesses>(),
         };
     }
+
+    private static CommitteeMember WithNetworkKey(CommitteeMember member) =>
+        new(member.NodeId, member.Name, member.Url, member.PublicKey, member.Shards) { NetworkKey = new byte[] { 1 } };
 
     /// <summary>Creates the HTTP endpoints for this publisher.</summary>
     public PublisherEndpoints Endpoints(UploadIntake intake, ILogger logger)

@@ -12,6 +12,10 @@ internal sealed class WatchedConnector(IStorageNodeConnector inner, Func<HttpReq
 {
     public HttpMessageHandler HandlerFor(Uri nodeUrl) => new Watch(inner.HandlerFor(nodeUrl), look);
 
+    /// <summary>Pretends to pin the key. The nodes of a test network listen without TLS.</summary>
+    public HttpMessageHandler HandlerFor(Uri nodeUrl, ReadOnlyMemory<byte> networkKey) =>
+        HandlerFor(networkKey.IsEmpty ? nodeUrl : new Uri($"http://{nodeUrl.Host}"));
+
     /// <summary>Returns the response of a node whose disk is full.</summary>
     public static HttpResponseMessage Unwritable() => new(HttpStatusCode.ServiceUnavailable)
     {
