@@ -1,11 +1,16 @@
 import assert from 'node:assert/strict';
+import { createHook } from 'node:async_hooks';
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
-import { appendFile, readFile, symlink, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { mapConcurrently } from '../src/arrays.ts';
+import { inputsOf } from '../src/collections/files.ts';
+import { hashFiles } from '../src/collections/hashing.ts';
 import { WalrusAccount } from '../src/index.ts';
 import { ignoreRules } from '../src/node/ignore-rules.ts';
+import { TimeSlices } from '../src/node/time-slices.ts';
 import { openFile, openJournal, type ReadFolderOptions, readFolder } from '../src/node.ts';
 import { textOf } from './support/checks.ts';
 import { drawIgnoreCase, foldersOf } from './support/ignore-cases.ts';
@@ -149,6 +154,50 @@ test('a file that changes after it was opened is named', async (t) => {
   assert.deepEqual([file.name, file.size, textOf(await file.read(2, 3))], ['log.txt', 6, 'cde']);
   await appendFile(path, 'g');
   await assert.rejects(file.read(0, 1), /log.txt" changed/);
+});
+
+test('a short and a long read both notice a rewrite, a cut, and a pipe in place of the file', async (t) => {
+  const changes = [
+    (path: string) => utimes(path, 1, 1),
+    (path: string) => writeFile(path, 'short'),
+    (path: string) => rm(path).then(() => execFileSync('mkfifo', [path])),
+  ];
+  for (const change of changes) {
+    const path = join(await temporaryFolder(t, { file: 'a'.repeat(100_000) }), 'file');
+    const file = await openFile(path);
+    await change(path);
+    for (const length of [10, file.size]) await assert.rejects(file.read(0, length), /file" changed|ESPIPE/);
+  }
+});
+
+test('small files are listed, read and hashed without a trip to the thread pool for each', async (t) => {
+  const files = Object.fromEntries(Array.from({ length: 200 }, (_, index) => [`${index}.txt`, `${index}`.repeat(5000)]));
+  const folder = await temporaryFolder(t, files);
+  let trips = 0;
+  const hook = createHook({ init: (_, type) => /^FSREQ|^HASHREQUEST/.test(type) && trips++ }).enable();
+  t.after(() => hook.disable());
+  assert.equal((await hashFiles(inputsOf(await readFolder(folder)), 1 << 20)).length, 200);
+  assert.ok(trips > 0 && trips < 20, `${trips} trips`);
+});
+
+test('the event loop gets a turn after each blocking call that uses up the time slice', async (t) => {
+  let now = 0;
+  const slices = new TimeSlices(() => now);
+  let turn = 0;
+  let ticker = setImmediate(function count() {
+    turn++;
+    ticker = setImmediate(count);
+  });
+  t.after(() => clearImmediate(ticker));
+  const countTurns = async (callMs: number) => {
+    const call = () => {
+      now += callMs;
+      return turn;
+    };
+    return new Set(await mapConcurrently(Array.from({ length: 100 }), 8, () => slices.run(call))).size;
+  };
+  assert.equal(await countTurns(10), 100);
+  assert.equal(await countTurns(0.5), 10);
 });
 
 test('a journal keeps its notes, and survives a crash in any write', async (t) => {

@@ -7,7 +7,7 @@ const MIN_LENGTH = 256 << 10;
 const AVERAGE_LENGTH = 512 << 10;
 const WINDOW = 32;
 // A hash is below 16,384 if only its lowest 14 bits are set.
-const FREE_BITS = 14;
+const HIGH_BITS = -1 << 14;
 const CHUNK_WEIGHT = 80;
 
 /** Returns the length of the chunk that starts with these bytes. That is all of them if it finds no end before theirs. */
@@ -42,9 +42,9 @@ export class Cutter {
 /** Every byte of a publication may pass this loop, so it keeps to 32-bit integers. */
 function findEnd(bytes: Uint8Array, limit: number, gear: Int32Array): number {
   let hash = 0;
-  for (let index = MIN_LENGTH - WINDOW; index < limit; index++) {
+  for (let index = MIN_LENGTH - WINDOW; index < (limit | 0); index = (index + 1) | 0) {
     hash = ((hash << 1) + (gear[bytes[index] ?? 0] ?? 0)) | 0;
-    if (hash >>> FREE_BITS === 0 && index + 1 >= MIN_LENGTH) return index + 1;
+    if ((hash & HIGH_BITS) === 0 && index + 1 >= MIN_LENGTH) return index + 1;
   }
   return limit;
 }

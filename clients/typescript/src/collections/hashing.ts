@@ -4,12 +4,12 @@ import { mapConcurrently, sum } from '../arrays.ts';
 import { changedError } from '../blobs/content.ts';
 import { findType } from '../blobs/file-types.ts';
 import type { Bytes } from '../encoding/bytes.ts';
-import { sha256Of, startSha256 } from '../encoding/hashes.ts';
+import { type RunningHash, sha256Of, startSha256 } from '../encoding/hashes.ts';
 import type { CollectionCipher } from './cipher.ts';
 import { type Cut, Cutter } from './cut.ts';
 import type { InputFile } from './files.ts';
 import { type Piece, sealPiece } from './packs.ts';
-import type { CollectionEntry } from './page.ts';
+import { type CollectionEntry, HASH_OF_NOTHING } from './page.ts';
 
 const FILES_AT_ONCE = 8;
 const BINARY = 'application/octet-stream';
@@ -52,7 +52,7 @@ async function hashFile(
   onReached: (offset: number) => void,
 ): Promise<HashedFile> {
   const { path, source } = file;
-  const whole = startSha256(source.size);
+  let whole: RunningHash | undefined;
   const pieces: Piece[] = [];
   let smallContent = new Uint8Array();
   for (let offset = 0; offset < source.size; onReached(offset)) {
@@ -62,12 +62,13 @@ async function hashFile(
     for (const chunk of split(bytes, cut, offset + bytes.length === source.size)) {
       hashing.push(pieceOf(file, offset, chunk, cipher));
       // The only chunk of a file has the file's hash.
-      if (chunk.length < source.size) whole.update(chunk);
+      if (chunk.length < source.size) whole ??= startSha256(source.size);
+      whole?.update(chunk);
       offset += chunk.length;
     }
     pieces.push(...(await Promise.all(hashing)));
   }
-  const sha256 = (pieces.length === 1 && pieces[0]?.sha256) || (await whole.finish());
+  const sha256 = whole ? await whole.finish() : (pieces[0]?.sha256 ?? HASH_OF_NOTHING);
   return { path, contentType: file.contentType ?? guessType(path, smallContent), size: source.size, sha256, pieces };
 }
 

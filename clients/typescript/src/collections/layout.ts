@@ -1,6 +1,6 @@
-import { sha256 } from '@noble/hashes/sha2.js';
 import { itemAt, sum } from '../arrays.ts';
 import { type Bytes, utf8 } from '../encoding/bytes.ts';
+import { sha256Sync } from '../encoding/hashes.ts';
 import { compareBlobIds } from '../encoding/ids.ts';
 import { WalrusError } from '../errors.ts';
 import type { CollectionCipher } from './cipher.ts';
@@ -73,7 +73,8 @@ export function splitIntoPages(files: readonly ManifestFile[], cipher?: Collecti
     open.push(file);
     const path = utf8(file.path);
     weight += 128 + path.length + file.contentType.length + 80 * file.chunks.length;
-    if ((cipher?.mac('page', path) ?? sha256(path))[0] === 0 || weight >= PAGE_WEIGHT) open = undefined;
+    const endsPage = cipher ? cipher.mac('page', path)[0] === 0 : sha256Sync(path).startsWith('00');
+    if (endsPage || weight >= PAGE_WEIGHT) open = undefined;
   }
   return pages;
 }

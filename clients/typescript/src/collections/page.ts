@@ -8,7 +8,7 @@ import { type Chunk, type ListedBlob, MAX_FILES_PER_PAGE, overheadOf, placeWrite
 import { comparePaths, isContentType } from './paths.ts';
 import type { Root } from './root.ts';
 
-const HASH_OF_NOTHING = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
+export const HASH_OF_NOTHING = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
 /** A file of a collection. */
 export interface CollectionEntry {

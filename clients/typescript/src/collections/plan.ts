@@ -35,15 +35,17 @@ export async function plan(network: Network, inputs: readonly InputFile[], term:
   const { encoding, earlier } = await readPrevious(network, previous, hashed, term, options);
   await requireSupport(network.gateway, encoding, signal);
 
-  // A layout with digests in place of blob ids gives the sizes.
+  // A layout with digests in place of blob ids gives the sizes. If it needs no new pack, it has no such digest and is final.
+  let newPacks = 0;
   const measure: StorePacks = async (packs) => {
+    newPacks += packs.length;
     for (const pack of packs) requireWithin(pack.size, accepted, '--max-body-size');
     return packs.map((pack) => toBlobId(Uint8Array.fromHex(pack.digest)));
   };
   const { root, bytes } = await layOut(hashed, blobSize, earlier, measure, cipher);
   requireWithin(bytes.length, accepted, '--max-body-size');
   for (const { size } of [{ size: bytes.length }, ...root.blobs.values()]) requireWithin(size, served, '--max-blob-size');
-  return { hashed, blobSize, earlier, encoding, cipher };
+  return { hashed, blobSize, earlier, encoding, cipher, finalLayout: newPacks === 0 ? { root, bytes } : undefined };
 }
 
 function requireWithin(size: number, limit: number, option: string): void {

@@ -42,7 +42,7 @@ export async function publish(network: Network, inputs: readonly InputFile[], op
   const { calendar } = await network.getState(signal);
   const epochs = calendar.epochsOf(options);
   const term = { endEpoch: calendar.epoch + epochs, permanent, hasAccount: network.address !== undefined };
-  const { hashed, blobSize, earlier, encoding, cipher } = await plan(network, inputs, term, options);
+  const { hashed, blobSize, earlier, encoding, cipher, finalLayout } = await plan(network, inputs, term, options);
 
   const store = new PackStore(network, {
     epochs,
@@ -54,7 +54,7 @@ export async function publish(network: Network, inputs: readonly InputFile[], op
   });
   try {
     const storePacks: StorePacks = (packs, content) => store.store(packs, content === 'files' ? encoding : 'full', headers.part);
-    const { root, bytes } = await layOut(hashed, blobSize, earlier, storePacks, cipher);
+    const { root, bytes } = finalLayout ?? (await layOut(hashed, blobSize, earlier, storePacks, cipher));
     const { sha256: digest, read } = await pieceInMemory(bytes);
     const collectionId = itemAt(await store.store([{ digest, size: bytes.length, read }], 'full', headers.root), 0);
     await meetTerm(

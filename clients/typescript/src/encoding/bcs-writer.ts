@@ -4,14 +4,11 @@ import { fromBlobId, fromObjectId } from './ids.ts';
 /** Writes BCS. A number that does not fit its type is refused, not cut. */
 export class BcsWriter {
   #buffer = new Uint8Array(256);
+  #view = new DataView(this.#buffer.buffer);
   #length = 0;
 
   fixed(bytes: ArrayLike<number>): this {
-    if (this.#length + bytes.length > this.#buffer.length) {
-      const larger = new Uint8Array(2 * (this.#length + bytes.length));
-      larger.set(this.#buffer);
-      this.#buffer = larger;
-    }
+    this.#reserve(bytes.length);
     this.#buffer.set(bytes, this.#length);
     this.#length += bytes.length;
     return this;
@@ -72,10 +69,19 @@ export class BcsWriter {
   }
 
   #integer(value: number | bigint, width: number): this {
-    let rest = BigInt(value);
-    const bytes: number[] = [];
-    for (; bytes.length < width; rest >>= 8n) bytes.push(Number(rest & 255n));
-    if (rest !== 0n) throw new RangeError(`${value} does not fit an unsigned integer of ${8 * width} bits.`);
-    return this.fixed(bytes);
+    const exact = BigInt(value);
+    if (exact >> BigInt(8 * width) !== 0n) throw new RangeError(`${value} does not fit an unsigned integer of ${8 * width} bits.`);
+    this.#reserve(8);
+    this.#view.setBigUint64(this.#length, exact, true);
+    this.#length += width;
+    return this;
+  }
+
+  #reserve(length: number): void {
+    if (this.#length + length <= this.#buffer.length) return;
+    const larger = new Uint8Array(2 * (this.#length + length));
+    larger.set(this.#buffer);
+    this.#buffer = larger;
+    this.#view = new DataView(larger.buffer);
   }
 }

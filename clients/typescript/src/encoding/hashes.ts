@@ -2,15 +2,22 @@ import { blake2b } from '@noble/hashes/blake2.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { type Bytes, concat } from './bytes.ts';
 
+const native = globalThis.process?.getBuiltinModule?.('node:crypto');
+
 // Below this length, a call of Web Crypto costs more than it saves.
-const NATIVE_LENGTH = 4096;
+const WEB_CRYPTO_LENGTH = native ? 64 << 10 : 4096;
 const MAX_BUFFERED = 8 << 20;
 
 /** SHA-256 in hex. */
 export async function sha256Of(bytes: Bytes): Promise<string> {
   // Pages that are served without TLS have no Web Crypto.
-  const isNative = bytes.length >= NATIVE_LENGTH && 'subtle' in crypto;
-  return (isNative ? new Uint8Array(await crypto.subtle.digest('SHA-256', bytes)) : sha256(bytes)).toHex();
+  if (bytes.length < WEB_CRYPTO_LENGTH || !('subtle' in crypto)) return sha256Sync(bytes);
+  return new Uint8Array(await crypto.subtle.digest('SHA-256', bytes)).toHex();
+}
+
+/** SHA-256 in hex, on this thread. */
+export function sha256Sync(bytes: Bytes): string {
+  return native?.hash('sha256', bytes) ?? sha256(bytes).toHex();
 }
 
 export interface RunningHash {
@@ -21,7 +28,6 @@ export interface RunningHash {
 
 /** Starts the SHA-256 of so many bytes. Web Crypto is several times as fast as JavaScript, but needs all bytes at once. */
 export function startSha256(size: number): RunningHash {
-  const native = globalThis.process?.getBuiltinModule?.('node:crypto');
   if (!native && size <= MAX_BUFFERED) {
     const parts: Bytes[] = [];
     return { update: (bytes) => parts.push(bytes.slice()), finish: () => sha256Of(concat(parts)) };

@@ -1,3 +1,6 @@
+// An exception for each binary file would cost more than reading and hashing it.
+const nodeBuffer = globalThis.process?.getBuiltinModule?.('node:buffer');
+
 /**
  * Reads the files of a site as the gateway does, and is the only reader that guesses an encoding. The search for secrets uses it too,
  * because anyone who downloads a file can guess. Windows-1252 comes last.
@@ -5,17 +8,22 @@
 export function decodePublished(bytes: Uint8Array): string {
   const encoding = detect(bytes);
   if (encoding.startsWith('utf-32')) return decodeUtf32(bytes, encoding === 'utf-32le');
-  if (encoding !== 'utf-8' || isUtf8(bytes, true)) return new TextDecoder(encoding).decode(bytes);
-  return new TextDecoder('windows-1252').decode(startsWith(bytes, 0xef, 0xbb, 0xbf) ? bytes.subarray(3) : bytes);
+  if (encoding !== 'utf-8') return new TextDecoder(encoding).decode(bytes);
+  const text = decodeUtf8(bytes, true);
+  return text ?? new TextDecoder('windows-1252').decode(startsWith(bytes, 0xef, 0xbb, 0xbf) ? bytes.subarray(3) : bytes);
 }
 
 /** Unless the bytes are a whole file, their last character may be incomplete. */
 export function isUtf8(bytes: Uint8Array, isWhole: boolean): boolean {
+  return decodeUtf8(bytes, isWhole) !== undefined;
+}
+
+function decodeUtf8(bytes: Uint8Array, isWhole: boolean): string | undefined {
+  if (nodeBuffer && isWhole && !nodeBuffer.isUtf8(bytes)) return undefined;
   try {
-    new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: !isWhole });
-    return true;
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: !isWhole });
   } catch (error) {
-    if (error instanceof TypeError) return false;
+    if (error instanceof TypeError) return undefined;
     throw error;
   }
 }

@@ -1,7 +1,13 @@
-import type { Stats } from 'node:fs';
+import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { type ContentSource, changedError } from '../blobs/content.ts';
+import { diskSlices } from './time-slices.ts';
+
+const MAX_BLOCKING_LENGTH = 64 << 10;
+
+// If a pipe has taken the file's place, a plain open would wait for a writer. Windows has no such flag, and no such pipes.
+const READ_FLAGS = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
 
 /** A file as content for `store` or `publish`. It is read in parts, and holds no handle in between. */
 export async function openFile(path: string): Promise<ContentSource> {
@@ -11,11 +17,30 @@ export async function openFile(path: string): Promise<ContentSource> {
 }
 
 export function fileSource(path: string, first: Stats): ContentSource {
-  return { size: first.size, name: basename(path), read: (offset, length) => readPart(path, first, offset, length) };
+  const read = (offset: number, length: number) =>
+    length <= MAX_BLOCKING_LENGTH ? diskSlices.run(() => readPartSync(path, first, offset, length)) : readPart(path, first, offset, length);
+  return { size: first.size, name: basename(path), read };
+}
+
+function readPartSync(path: string, first: Stats, offset: number, length: number): Uint8Array {
+  const file = openSync(path, READ_FLAGS);
+  try {
+    const bytes = new Uint8Array(length);
+    let filled = 0;
+    while (filled < length) {
+      const bytesRead = readSync(file, bytes, filled, length - filled, offset + filled);
+      if (bytesRead === 0) break;
+      filled += bytesRead;
+    }
+    requireUnchanged(path, first, fstatSync(file), filled === length);
+    return bytes;
+  } finally {
+    closeSync(file);
+  }
 }
 
 async function readPart(path: string, first: Stats, offset: number, length: number): Promise<Uint8Array> {
-  const file = await open(path);
+  const file = await open(path, READ_FLAGS);
   try {
     const bytes = new Uint8Array(length);
     let filled = 0;
@@ -24,10 +49,13 @@ async function readPart(path: string, first: Stats, offset: number, length: numb
       if (bytesRead === 0) break;
       filled += bytesRead;
     }
-    const now = await file.stat();
-    if (filled < length || now.size !== first.size || now.mtimeMs !== first.mtimeMs) throw changedError(`File ${JSON.stringify(path)}`);
+    requireUnchanged(path, first, await file.stat(), filled === length);
     return bytes;
   } finally {
     await file.close();
   }
+}
+
+function requireUnchanged(path: string, first: Stats, now: Stats, wasComplete: boolean): void {
+  if (!wasComplete || now.size !== first.size || now.mtimeMs !== first.mtimeMs) throw changedError(`File ${JSON.stringify(path)}`);
 }

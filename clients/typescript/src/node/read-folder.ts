@@ -1,4 +1,4 @@
-import type { Stats } from 'node:fs';
+import { type Stats, statSync } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { mapConcurrently } from '../arrays.ts';
@@ -8,6 +8,7 @@ import { IGNORE_FILE, readIgnoreFile } from './ignore-file.ts';
 import { ignoreRules } from './ignore-rules.ts';
 import { fileSource } from './open-file.ts';
 import { refusingKeys } from './secrets.ts';
+import { diskSlices } from './time-slices.ts';
 
 const IGNORED = ['.git', '.[eE][nN][vV]', '.[eE][nN][vV].*', '.[eE][nN][vV][rR][cC]', '.DS_Store', 'Thumbs.db', IGNORE_FILE];
 const ENTRIES_AT_ONCE = 16;
@@ -77,13 +78,17 @@ async function inspect(scan: Scan, path: string, found: string, isLink: boolean)
     throw new Error(`${JSON.stringify(path)} cannot be published: ${problem}.`, { cause });
   };
   const location = isLink ? await realpath(found).catch((cause: unknown) => refuse('it is a broken link', cause)) : found;
-  const fromRoot = relative(scan.root, location);
-  if (!scan.followLinks && (fromRoot.split(sep)[0] === '..' || isAbsolute(fromRoot))) {
+  if (isLink && !scan.followLinks && isOutside(scan.root, location)) {
     refuse('it is a link that leaves the folder. Ignore it, or set followLinks');
   }
-  const stats = await stat(location).catch((cause: unknown) =>
-    refuse(path.includes('\ufffd') ? 'its name is not UTF-8' : String(cause), cause),
-  );
+  const stats = await diskSlices
+    .run(() => statSync(location))
+    .catch((cause: unknown) => refuse(path.includes('\ufffd') ? 'its name is not UTF-8' : String(cause), cause));
   if (!stats.isFile() && !stats.isDirectory()) refuse('it is a pipe, a socket or a device');
   return { path, location, stats };
+}
+
+function isOutside(root: string, location: string): boolean {
+  const fromRoot = relative(root, location);
+  return fromRoot.split(sep)[0] === '..' || isAbsolute(fromRoot);
 }
