@@ -15,7 +15,7 @@ namespace Walrus.Network.Tests.Hosting.Silos;
 public sealed class ReleaseGateTests : IDisposable
 {
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
-    private readonly FakeTimeProvider _time = new();
+    private readonly ClockWithoutProbeTimeout _time = new();
     private readonly PeerMetadata _metadata = new();
     private readonly HealthRegistry _health;
 
@@ -95,6 +95,13 @@ public sealed class ReleaseGateTests : IDisposable
     private Task PassAsync(MembersInMemory table) =>
         new ReleaseGate(table, _metadata, new LocalSilo(SiloAddress.New(IPAddress.Loopback, 1, 1)), _health, _time)
             .PassAsync(TestContext.Current.CancellationToken);
+
+    /// <summary>The probe of a port is real, so moving the clock must not time it out. The gate's pause is shorter.</summary>
+    private sealed class ClockWithoutProbeTimeout : FakeTimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime < TimeSpan.FromSeconds(1) ? dueTime : Timeout.InfiniteTimeSpan, period);
+    }
 
     private sealed class PeerMetadata : ISiloMetadataCache
     {
