@@ -16,7 +16,7 @@ public sealed class StatusPageTests(LiveNetwork live) : PageContext(live)
         IRenderedComponent<StatusPage> page = await ShowAsync<StatusPage>(until: "table");
         Assert.Equal(10, page.FindAll("[aria-labelledby=storage] tbody tr").Count);
         // A test network's nodes state no release, so the ledger knows only that of its newest rule.
-        Assert.Equal("1.5", page.Find("[data-label=Release]").TextContent);
+        Assert.Equal("2.0", page.Find("[data-label=Release]").TextContent);
         Assert.Matches(@"node, gateway[\s\S]*gateway .* WAL", page.Find("[aria-labelledby=processes] tbody tr").TextContent);
         Assert.Contains("outlook", page.FindAll("[aria-labelledby=jobs] tbody th").Select(static name => name.TextContent));
         Assert.Contains("survive", page.Find("header .margin").TextContent, StringComparison.Ordinal);
