@@ -11,7 +11,10 @@ Option<DirectoryInfo> output = new("--output")
     Description = "The folder to write to; artifacts/packages, or artifacts/release with --release.",
     HelpName = "FOLDER",
 };
-Option<string[]> platform = new("--platform") { Description = "Packs the walrus command only for this platform. Can be repeated." };
+Option<string[]> platform = new("--platform")
+{
+    Description = "Packs the walrus command, and precompiles the programs, only for this platform. Can be repeated.",
+};
 platform.AcceptOnlyFromAmong(Packages.Platforms);
 
 Command command = new("pack", "Builds the NuGet and npm packages into a folder that works as a feed, and prints their version last.")
@@ -40,6 +43,10 @@ int Run(ParseResult options)
         if (!options.GetValue(noBuild))
             packages.Build();
         packages.Pack(folder, version, platforms);
+        PrecompiledPackages precompiled = new(checkout, folder, version);
+        string[] usualPlatforms = isRelease ? Release.DefaultPlatforms : PrecompiledPackages.LocalPlatforms;
+        foreach (string target in platforms.Length > 0 ? platforms : usualPlatforms)
+            precompiled.Add(target, isRequired: isRelease);
         NpmPackage.Pack(checkout, folder, version, isRequired: isRelease);
         if (isRelease)
             new Release(checkout, folder, version).Write(platforms);

@@ -10,7 +10,8 @@ internal sealed class Release(Checkout checkout, string folder, string version)
     private const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
     private const UnixFileMode Executable = Readable | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    private static readonly string[] DefaultPlatforms = ["linux-x64", "linux-arm64", "osx-arm64", "win-x64"];
+    public static readonly string[] DefaultPlatforms = ["linux-x64", "linux-arm64", "osx-arm64", "win-x64"];
+
     private static readonly string[] Executables = ["walrus", "Walrus.Server", "createdump"];
 
     public void Write(string[] platforms)

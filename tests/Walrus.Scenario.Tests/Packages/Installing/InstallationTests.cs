@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO.Compression;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 
 namespace Walrus.Scenario.Tests.Packages.Installing;
@@ -63,6 +64,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         string[] packages = Directory.GetFiles(_user["feed"], "*.nupkg");
         Assert.All(packages, AssertComplete);
         Assert.Equal(7, packages.Count(static file => Path.GetFileName(file).Split('.') is not [_, "Tool", [> '9', ..], ..]));
+        PrecompiledCode.AssertInPackages(_user["feed"], $"linux-{RuntimeInformation.ProcessArchitecture}".ToLowerInvariant());
         await Task.WhenAll(BuildProjectsAsync(), UseToolAsync());
         Assert.DoesNotContain("Walrus.Client", File.ReadLines(_user["Hello/inputs.txt"]));
         Assert.DoesNotContain("Walrus.Hosting", File.ReadLines(_user["sample/Gallery.Tests/inputs.txt"]));
@@ -95,7 +97,7 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         Assert.DoesNotMatch(@"\]\((?!https://|#)", readme.ReadToEnd());
         Assert.Equal(names.Contains("tools/server/Walrus.Server.dll"), names.Contains("tools/server/Dockerfile"));
         bool hasProgram = names.Any(name => name.EndsWith(".runtimeconfig.json", StringComparison.Ordinal));
-        Assert.InRange(new FileInfo(file).Length, 0, hasProgram ? 64 << 20 : 8 << 20);
+        Assert.InRange(new FileInfo(file).Length, 0, hasProgram ? 88 << 20 : 8 << 20);
     }
 
     private async Task UseToolAsync()
@@ -103,7 +105,8 @@ public sealed class InstallationTests(ITestOutputHelper output) : IDisposable
         await _user.RunAsync("dotnet", "tool", "install", "Walrus.Tool", "--prerelease", "--tool-path", "tools", "--source", _user["feed"]);
         long installed = new DirectoryInfo(_user["tools"]).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
         output.WriteLine($"The installed tool takes {installed / 1e6:F0} MB.");
-        Assert.InRange(installed, 0, 160_000_000);
+        // The SDK keeps two copies of the package beside its files, and those are about half of this.
+        Assert.InRange(installed, 0, 270_000_000);
         string walrus = _user["tools/walrus"];
         Process up = _user.Start(
             walrus,

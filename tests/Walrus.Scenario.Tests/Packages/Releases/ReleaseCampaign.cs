@@ -61,6 +61,13 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
     }
 
     [Fact]
+    public void The_packages_are_precompiled_for_the_platforms_of_the_archives_and_fit_on_nuget_org()
+    {
+        Assert.All(["linux-x64", "linux-arm64", "osx-arm64", "win-x64"], name => PrecompiledCode.AssertInPackages(release.Path, name));
+        Assert.All(Directory.GetFiles(release.Path, "*.nupkg"), file => Assert.InRange(new FileInfo(file).Length, 0, 250_000_000));
+    }
+
+    [Fact]
     public async Task The_archive_starts_with_its_bundled_runtime()
     {
         string archive = await release.UnpackAsync("linux-x64", _user);
