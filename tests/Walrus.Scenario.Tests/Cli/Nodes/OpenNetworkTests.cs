@@ -72,6 +72,8 @@ public sealed class OpenNetworkTests
 
         await StateAsync(network, "1.5", 0, 1, 2, 3);
         Assert.Contains("BalancedBlobs: 40 of 40 shards", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
+        await StateAsync(network, "2.0", 0, 1, 2, 3);
+        Assert.Contains("OneBlockStores: 40 of 40 shards", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
         await network.Clock.AdvanceEpochsAsync(2, Cancel);
         Assert.True(network.Ledger.Read(static machine => Features.NewRules.All(machine.IsActive)));
         Assert.Contains("already", (await AdoptAsync(all)).Out, StringComparison.Ordinal);
@@ -96,7 +98,7 @@ public sealed class OpenNetworkTests
         Assert.Equal(EpochStage.Closing, report.Stage);
         Assert.Contains("adopt-rules", network.Ledger.Read(guard.FindObstacle), StringComparison.Ordinal);
 
-        await StateAsync(network, "1.5", 0, 1, 2, 3);
+        await StateAsync(network, "2.0", 0, 1, 2, 3);
         (await live.RunAsync(["node", "adopt-rules", "--keys", live.WriteKeys()])).AssertDone();
         await Until("the epoch has ended", () => network.Ledger.Read(static machine => machine.Epoch.Value == 2));
         Assert.Empty(network.Ledger.Read(static machine => machine.MissingRules()));

@@ -45,11 +45,13 @@ public sealed class NodeStatementTests
     {
         await using WalrusNetwork network =
             await WalrusNetwork.StartAsync(Options with { Silos = silos, StatesReleases = true, OpenNetwork = true });
-        await Until("all nodes have voted", () => network.Ledger.Read(static machine => machine.MissingRules().Except([Feature.KeptShards])
+        // A development network never adopts the first, and the second would rule out a downgrade.
+        Feature[] left = [Feature.KeptShards, Feature.OneBlockStores];
+        await Until("all nodes have voted", () => network.Ledger.Read(machine => machine.MissingRules().Except(left)
             .All(feature => machine.FindProposal(feature)?.NodeVotes.Count == Options.Nodes)));
         await network.Clock.AdvanceEpochsAsync(2, Cancel);
         Feature[] active = network.Ledger.Read(static machine => Features.NewRules.Where(machine.IsActive).ToArray());
-        Assert.Equal([Feature.KeptShards], Features.NewRules.Except(active));
+        Assert.Equal(left, Features.NewRules.Except(active));
     }
 
     [Fact]
