@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { createHook } from 'node:async_hooks';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
+import { once } from 'node:events';
 import { appendFile, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -167,6 +168,18 @@ test('a short and a long read both notice a rewrite, a cut, and a pipe in place 
     const file = await openFile(path);
     await change(path);
     for (const length of [10, file.size]) await assert.rejects(file.read(0, length), /file" changed|ESPIPE/);
+  }
+});
+
+test('a file on which another program holds a lease is read once it lets go', async (t) => {
+  const path = join(await temporaryFolder(t, { file: 'a'.repeat(100_000) }), 'file');
+  const file = await openFile(path);
+  for (const length of [10, file.size]) {
+    // This is F_SETLEASE with F_WRLCK. The signal that asks for the lease ends the holder.
+    const holder = spawn('perl', ['-e', 'open F, "+<", shift; fcntl F, 1024, 1 or die; syswrite STDOUT, "held"; <STDIN>', path]);
+    t.after(() => holder.kill());
+    await once(holder.stdout, 'data');
+    assert.equal((await file.read(0, length)).length, length);
   }
 });
 

@@ -17,9 +17,18 @@ export async function openFile(path: string): Promise<ContentSource> {
 }
 
 export function fileSource(path: string, first: Stats): ContentSource {
-  const read = (offset: number, length: number) =>
-    length <= MAX_BLOCKING_LENGTH ? diskSlices.run(() => readPartSync(path, first, offset, length)) : readPart(path, first, offset, length);
   return { size: first.size, name: basename(path), read };
+
+  async function read(offset: number, length: number): Promise<Uint8Array> {
+    try {
+      if (length > MAX_BLOCKING_LENGTH) return await readPart(path, first, offset, length, READ_FLAGS);
+      return await diskSlices.run(() => readPartSync(path, first, offset, length));
+    } catch (error) {
+      // Another program, such as a file server, has a lease on the file. A plain open waits until it lets go.
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      return readPart(path, first, offset, length, constants.O_RDONLY);
+    }
+  }
 }
 
 function readPartSync(path: string, first: Stats, offset: number, length: number): Uint8Array {
@@ -39,8 +48,8 @@ function readPartSync(path: string, first: Stats, offset: number, length: number
   }
 }
 
-async function readPart(path: string, first: Stats, offset: number, length: number): Promise<Uint8Array> {
-  const file = await open(path, READ_FLAGS);
+async function readPart(path: string, first: Stats, offset: number, length: number, flags: number): Promise<Uint8Array> {
+  const file = await open(path, flags);
   try {
     const bytes = new Uint8Array(length);
     let filled = 0;
