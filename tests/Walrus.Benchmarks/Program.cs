@@ -3,6 +3,7 @@ using Walrus.Benchmarks;
 using Walrus.Benchmarks.Aged;
 using Walrus.Benchmarks.Challenges;
 using Walrus.Benchmarks.Encoding;
+using Walrus.Benchmarks.Features;
 using Walrus.Benchmarks.Ledger;
 using Walrus.Benchmarks.Network;
 using Walrus.Benchmarks.S3;
@@ -27,5 +28,7 @@ if (args is ["s3", ..])
     return await S3Benchmark.RunAsync(args[1..]);
 if (args is ["aged", ..])
     return await AgedBenchmark.RunAsync(args[1..]);
+if (args is ["features", ..])
+    return await FeatureBenchmark.RunAsync(args[1..]);
 BenchmarkSwitcher.FromAssembly(typeof(InProcessConfig).Assembly).Run(args, new InProcessConfig());
 return 0;

@@ -229,7 +229,7 @@ internal sealed class ServerUnderTest : IAsyncDisposable
     /// <summary>Finds consecutive free ports below the system's ephemeral range, and returns the first.</summary>
     private static int FindRow(int first, int count)
     {
-        for (; first + count < 32_000; first += count)
+        for (; first + count < 32_768; first += count)
         {
             if (Enumerable.Range(first, count).All(IsFree))
                 return first;
