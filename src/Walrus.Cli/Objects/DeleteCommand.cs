@@ -35,21 +35,20 @@ internal static class DeleteCommand
         return command.Signs(console, async (session, parsed, cancellationToken) =>
         {
             NetworkDetails network = await session.Gateway.Ledger.GetDetailsAsync(cancellationToken);
-            DeletionSearch search = new(session, network, console);
-            List<Deletion> found = [];
-            foreach (string id in parsed.GetValue(ids) ?? [])
-                found.Add(await search.FindAsync(id, cancellationToken));
-            foreach (string path in parsed.GetValue(files) ?? [])
-                found.Add(await search.FindFileAsync(path, cancellationToken));
-            foreach (string blob in parsed.GetValue(blobs) ?? [])
-                found.Add(await search.FindBlobAsync(BlobId.Parse(blob), cancellationToken));
-            foreach (string id in parsed.GetValue(objects) ?? [])
-                found.Add(await search.FindObjectAsync(ObjectId.Parse(id), cancellationToken));
+            DeletionTarget[] targets =
+            [
+                .. (parsed.GetValue(ids) ?? []).Select(DeletionTarget.OfId),
+                .. (parsed.GetValue(files) ?? []).Select(path =>
+                    DeletionTarget.OfFile(path, NetworkBlobId.ComputeAll(path, network.Info, console, cancellationToken))),
+                .. (parsed.GetValue(blobs) ?? []).Select(static id => DeletionTarget.OfBlob(BlobId.Parse(id))),
+                .. (parsed.GetValue(objects) ?? []).Select(static id => DeletionTarget.OfObject(ObjectId.Parse(id))),
+            ];
+            List<Deletion> found = await new DeletionSearch(session, network).FindAsync(targets, cancellationToken);
             bool agreed = parsed.Has(yes) || Confirm(console, found, network);
             using RemainingCopies? remains = agreed && !parsed.Has(noCheck) ? new RemainingCopies(network, console) : null;
-            List<Deletion> done = [];
-            foreach (Deletion deletion in found)
-                done.Add(agreed ? await deletion.CarryOutAsync(session, remains, cancellationToken) : deletion with { IsAborted = true });
+            List<Deletion> done = agreed
+                ? await new DeletionRun(session, remains).CarryOutAsync(found, cancellationToken)
+                : [.. found.Select(static deletion => deletion with { IsAborted = true })];
             return Report(console, done, parsed.WantsJson());
         });
     }
@@ -99,52 +98,5 @@ internal static class DeleteCommand
             if (RemainingCopies.IsStored(deletion.Status))
                 output.WriteLine("         The network still stores the blob, because other blob objects have the same content.");
         }
-    }
-}
-
-/// <summary>Finds the blob objects that the user wants to delete.</summary>
-internal sealed class DeletionSearch(AccountSession session, NetworkDetails network, CommandConsole console)
-{
-    /// <summary>Finds all objects of a blob, or a single object, depending on the kind of id.</summary>
-    public Task<Deletion> FindAsync(string id, CancellationToken cancellationToken) => BlobId.TryParse(id, out BlobId blob)
-        ? FindBlobAsync(blob, cancellationToken)
-        : FindObjectAsync(ObjectId.Parse(id), cancellationToken);
-
-    /// <summary>Finds all blob objects that have a file's content, in either encoding.</summary>
-    public Task<Deletion> FindFileAsync(string path, CancellationToken cancellationToken) =>
-        FindBlobAsync("file", path, NetworkBlobId.ComputeAll(path, network.Info, console, cancellationToken), cancellationToken);
-
-    /// <summary>Finds all objects of a blob.</summary>
-    public Task<Deletion> FindBlobAsync(BlobId blob, CancellationToken cancellationToken) =>
-        FindBlobAsync("blobId", blob.ToString(), [blob], cancellationToken);
-
-    /// <summary>Finds a single blob object.</summary>
-    public async Task<Deletion> FindObjectAsync(ObjectId id, CancellationToken cancellationToken)
-    {
-        LedgerBlob? found = await session.Gateway.Ledger.FindBlobAsync(id, cancellationToken);
-        return Create("objectId", id.ToString(), found?.BlobId, found is null ? [] : [found], "There is no such blob object.");
-    }
-
-    private async Task<Deletion> FindBlobAsync(string named, string name, BlobId[] ids, CancellationToken cancellationToken)
-    {
-        List<LedgerBlob> owned = [];
-        foreach (BlobId id in ids)
-        {
-            await foreach (LedgerBlob found in session.Owned.GetBlobsAsync(id, cancellationToken))
-                owned.Add(found);
-        }
-
-        BlobId blob = owned is [var first, ..] ? first.BlobId : ids[0];
-        return Create(named, name, blob, owned, "The account owns no blob object with this blob id.");
-    }
-
-    private Deletion Create(string named, string name, BlobId? blob, List<LedgerBlob> found, string missing)
-    {
-        LedgerBlob[] deletable = [.. found.Where(item => item.Deletable && !item.IsOver(network))];
-        string? refusal = deletable.Length > 0 ? null
-            : found.Count == 0 ? missing
-            : found.All(item => item.IsOver(network)) ? "It has expired."
-            : "It was stored as permanent, and stays until it expires.";
-        return new Deletion(named, name, blob, deletable, refusal);
     }
 }

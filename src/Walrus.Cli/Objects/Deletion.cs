@@ -1,10 +1,7 @@
 using System.Text.Json;
-using Walrus.Cli.Network;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
 using Walrus.Core.Identifiers;
-using Walrus.Ledger.Commands;
-using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Objects;
 
@@ -21,16 +18,6 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
 
     /// <summary>The blob's status on the storage nodes after the deletion, or null if they were not queried or did not agree.</summary>
     public BlobStatus? Status { get; init; }
-
-    /// <summary>Deletes the objects and returns the outcome.</summary>
-    public async Task<Deletion> CarryOutAsync(AccountSession session, RemainingCopies? remains, CancellationToken cancellationToken)
-    {
-        if (Objects.Count == 0 || Blob is not { } blob || remains is null)
-            return await DeleteAsync(session, cancellationToken);
-        BlobStatus? before = await remains.QueryAsync(blob, cancellationToken);
-        Deletion done = await DeleteAsync(session, cancellationToken);
-        return done.Refusal is null ? done with { Status = await remains.QueryAfterAsync(blob, before, cancellationToken) } : done;
-    }
 
     public void WriteJson(Utf8JsonWriter json)
     {
@@ -53,24 +40,5 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
             json.WriteString("error", Refusal);
         json.WriteBoolean("aborted", IsAborted);
         json.WriteEndObject();
-    }
-
-    private async Task<Deletion> DeleteAsync(AccountSession session, CancellationToken cancellationToken)
-    {
-        List<LedgerBlob> deleted = [];
-        try
-        {
-            foreach (LedgerBlob[] some in Objects.Chunk(TransactionLimits.MaxCommands))
-            {
-                await session.SubmitAsync(some.Select(static blob => new DeleteBlob(blob.Id)), cancellationToken);
-                deleted.AddRange(some);
-            }
-
-            return this;
-        }
-        catch (Exception ex) when (NetworkFailure.Explain(ex) is { } explained)
-        {
-            return this with { Objects = deleted, Refusal = $"{explained.Message} {explained.Next}" };
-        }
     }
 }

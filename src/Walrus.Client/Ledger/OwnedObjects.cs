@@ -16,18 +16,21 @@ internal sealed class OwnedObjects(LedgerClient ledger, Address owner)
 
     /// <summary>Lists the account's blob objects in id order, optionally only those of one blob.</summary>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or rejected the request.</exception>
-    public async IAsyncEnumerable<LedgerBlob> GetBlobsAsync(
-        BlobId? blob = null, [EnumeratorCancellation] CancellationToken cancellation = default)
-    {
-        IAsyncEnumerable<LedgerObjectAnswer> items = GetAsync(BlobType, owned => blob is null || owned.BlobId == blob, cancellation);
-        await foreach (LedgerObjectAnswer item in items.ConfigureAwait(false))
-            yield return ApiJson.Read<BlobObjectBody>(item.Fields).ToBlob();
-    }
+    public IAsyncEnumerable<LedgerBlob> GetBlobsAsync(BlobId? blob = null, CancellationToken cancellation = default) =>
+        GetAsync(BlobType, owned => blob is null || owned.BlobId == blob, cancellation).Select(ToBlob);
+
+    /// <summary>Lists the account's objects of these blobs in id order. It goes through the account once for all of them.</summary>
+    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or rejected the request.</exception>
+    public IAsyncEnumerable<LedgerBlob> GetCopiesAsync(IReadOnlySet<BlobId> blobs, CancellationToken cancellation) => blobs.Count == 0
+        ? AsyncEnumerable.Empty<LedgerBlob>()
+        : GetAsync(BlobType, owned => owned.BlobId is { } blob && blobs.Contains(blob), cancellation).Select(ToBlob);
 
     /// <summary>Lists the account's objects of one type, such as <c>stakedWal</c>, in id order.</summary>
     /// <exception cref="LedgerApiException">The ledger API cannot be reached, or rejected the request.</exception>
     public IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, CancellationToken cancellation = default) =>
         GetAsync(type, static _ => true, cancellation);
+
+    private static LedgerBlob ToBlob(LedgerObjectAnswer item) => ApiJson.Read<BlobObjectBody>(item.Fields).ToBlob();
 
     private async IAsyncEnumerable<LedgerObjectAnswer> GetAsync(
         string type, Func<OwnedObjectBody, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -1,0 +1,66 @@
+using System.Text.Json;
+using Walrus.Ledger.Transactions;
+using Walrus.Network.Support.Cli.Support;
+
+namespace Walrus.Network.Tests.Cli.Objects;
+
+/// <summary>Tests <c>walrus delete</c> with several blobs.</summary>
+public sealed class DeletingManyTests(LiveNetwork network) : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact, Scenario]
+    public async Task The_account_is_listed_once_and_each_transaction_is_filled()
+    {
+        string wallet = await network.CreateWalletAsync();
+        string[] blobs = await StoreAsync(wallet, TransactionLimits.MaxCommands + 2, "blobId");
+        ListingCounter listings = new(await network.CreateHandlerAsync());
+        using TransactionProxy proxy = new(listings, static (_, forward) => forward());
+
+        CliRun run = await proxy.RunAsync(["delete", "--yes", "--json", "--wallet", wallet, "--blob-ids", .. blobs]);
+
+        JsonElement[] deleted = [.. run.Json().EnumerateArray()];
+        Assert.Equal((1, 2), (listings.Count, proxy.Sent.Count));
+        Assert.Equal(blobs, deleted.Select(static item => item.GetProperty("blobIdentity").GetProperty("blobId").GetString()));
+        Assert.All(deleted, static item => Assert.Equal("nonexistent", item.GetProperty("postDeletionStatus").GetString()));
+    }
+
+    [Fact]
+    public async Task An_object_that_the_ledger_refuses_does_not_stop_the_others()
+    {
+        string wallet = await network.CreateWalletAsync();
+        string[] mine = await StoreAsync(wallet, 2, "id"), foreign = await StoreAsync(await network.CreateWalletAsync(), 1, "id");
+
+        CliRun run = await network.RunAsync("delete", mine[0], foreign[0], mine[1], "--yes", "--wallet", wallet);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Equal(mine.Select(static id => $"deleted  {id}"), run.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        Assert.Contains($"'{foreign[0]}' was not deleted", run.Error, StringComparison.Ordinal);
+    }
+
+    private async Task<string[]> StoreAsync(string wallet, int count, string field)
+    {
+        IEnumerable<string> files = Enumerable.Range(0, count).Select(index => _folder.Write($"{index}", Guid.NewGuid().ToByteArray()));
+        JsonElement stored = (await network.RunAsync(["store", .. files, "--wallet", wallet, "--json"])).Json();
+        return
+        [
+            .. stored.EnumerateArray().Select(item =>
+                item.GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject").GetProperty(field).GetString()!),
+        ];
+    }
+
+    /// <summary>Counts the requests for a page of an account's objects. One for its nonce asks for a single object.</summary>
+    private sealed class ListingCounter(HttpMessageHandler gateway) : DelegatingHandler(gateway)
+    {
+        public int Count { get; private set; }
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.RequestUri!.Query.Contains("limit=1000", StringComparison.Ordinal))
+                Count++;
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
+}
