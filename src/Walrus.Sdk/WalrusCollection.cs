@@ -100,11 +100,11 @@ public sealed class WalrusCollection
     private async Task<DownloadedCollection> SaveAsync(DownloadFolder folder, DownloadOptions options, CancellationToken cancellationToken)
     {
         FileSelection selection = new(options.Include, options.Exclude);
-        IAsyncEnumerable<ManifestFile> all = _manifest.ReadAllAsync(cancellationToken);
+        IAsyncEnumerable<ManifestFile> listed = _manifest.ReadAroundAsync(selection.Prefixes, cancellationToken);
         // A plain download of everything streams the list of files, however long it is.
         ManifestFile[]? chosen = selection.IsEverything && !options.Update
             ? null
-            : await all.Where(file => selection.Contains(file.Path)).ToArrayAsync(cancellationToken).ConfigureAwait(false);
+            : await listed.Where(file => selection.Contains(file.Path)).ToArrayAsync(cancellationToken).ConfigureAwait(false);
         if (chosen is [] && options.Include is not [])
             throw new WalrusException(WalrusError.NotFound, $"No file of collection {Id} matches the globs. '**/' stands for any folders.");
 
@@ -117,7 +117,7 @@ public sealed class WalrusCollection
         }
 
         using FolderDownload download = new(_manifest.Root, _source, folder, progress);
-        long fetched = await download.RunAsync(chosen?.ToAsyncEnumerable() ?? all, cancellationToken).ConfigureAwait(false);
+        long fetched = await download.RunAsync(chosen?.ToAsyncEnumerable() ?? listed, cancellationToken).ConfigureAwait(false);
         return new DownloadedCollection(chosen?.Length ?? FileCount, progress.Total, fetched, others: [], deleted: []);
     }
 

@@ -86,11 +86,17 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
 
     /// <summary>Reads all files in path order.</summary>
     /// <exception cref="InvalidManifestException">A page is invalid, or the files do not add up to the root's totals.</exception>
-    public async IAsyncEnumerable<ManifestFile> ReadAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<ManifestFile> ReadAllAsync(CancellationToken cancellationToken) => ReadAroundAsync([""], cancellationToken);
+
+    /// <summary>Reads only the pages that may have a path with one of these prefixes, and returns all their files in path order.</summary>
+    /// <exception cref="InvalidManifestException">A page is invalid, or the files contradict the root's totals.</exception>
+    public async IAsyncEnumerable<ManifestFile> ReadAroundAsync(
+        IEnumerable<string> prefixes, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         RequireUnlocked();
+        int[] pages = [.. prefixes.SelectMany(FindPages).Distinct().Order()];
         long count = 0, size = 0;
-        await foreach (ManifestFile[] page in ReadPagesAsync(cancellationToken).ConfigureAwait(false))
+        await foreach (ManifestFile[] page in ReadPagesAsync(pages, cancellationToken).ConfigureAwait(false))
         {
             count += page.Length;
             size += page.Sum(static file => file.Size);
@@ -99,7 +105,8 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
                 yield return file;
         }
 
-        ManifestRoot.Require(count == root.FileCount && size == root.Size, "its files fall short of the totals of its root");
+        if (pages.Length == root.Pages.Length)
+            ManifestRoot.Require(count == root.FileCount && size == root.Size, "its files fall short of the totals of its root");
     }
 
     private static int FirstFrom(ManifestFile[] files, string path)
@@ -108,18 +115,28 @@ internal sealed class Manifest(BlobId id, ManifestRoot root, FetchChunks fetch, 
         return found >= 0 ? found : ~found;
     }
 
-    /// <summary>Fetches the pages in batches, bypassing the cache.</summary>
-    private async IAsyncEnumerable<ManifestFile[]> ReadPagesAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    private IEnumerable<int> FindPages(string prefix)
     {
-        for (int first = 0, end; first < root.Pages.Length; first = end)
+        int last = root.FindPage(prefix);
+        if (last >= 0)
+            yield return last;
+        while (++last < root.Pages.Length && root.Pages[last].FirstPath.StartsWith(prefix, StringComparison.Ordinal))
+            yield return last;
+    }
+
+    /// <summary>Fetches pages in batches, bypassing the cache.</summary>
+    private async IAsyncEnumerable<ManifestFile[]> ReadPagesAsync(int[] pages, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (int first = 0, end; first < pages.Length; first = end)
         {
             long bytes = 0;
-            for (end = first; end < root.Pages.Length && bytes < BatchBytes; end++)
-                bytes += root.Pages[end].Length;
+            for (end = first; end < pages.Length && bytes < BatchBytes; end++)
+                bytes += root.Pages[pages[end]].Length;
 
-            Chunk[] places = [.. PageRef.PlacesOf(root.Pages[first..end])];
+            int[] batch = pages[first..end];
+            Chunk[] places = [.. PageRef.PlacesOf(Array.ConvertAll(batch, index => root.Pages[index]))];
             Queue<ReadOnlyMemory<byte>> fetched = new(await fetch(places, cancellationToken).ConfigureAwait(false));
-            for (int index = first; index < end; index++)
+            foreach (int index in batch)
                 yield return Parse(index, root.Pages[index].Place is null ? root.Pages[index].Inline : fetched.Dequeue());
         }
     }

@@ -17,6 +17,7 @@ internal sealed partial class FileSelection
     {
         if (include.Concat(exclude).FirstOrDefault(static glob => glob.Length == 0 || glob.Split('/', '\\').Contains("..")) is { } invalid)
             throw new FolderException($"The glob '{invalid}' is invalid.", "Start at the top of the collection, as in 'images/**/*.png'.");
+        Prefixes = include is [] ? [""] : [.. include.Select(PrefixOf)];
         if (include is [] && exclude is [])
             return;
         _matcher = new Matcher(StringComparison.Ordinal);
@@ -27,6 +28,9 @@ internal sealed partial class FileSelection
 
     public bool IsEverything => _matcher is null;
 
+    /// <summary>Every selected path starts with one of these.</summary>
+    public string[] Prefixes { get; }
+
     public bool Contains(string path) => _matcher?.Match(Top, path).HasMatches ?? true;
 
     /// <summary>
@@ -35,6 +39,10 @@ internal sealed partial class FileSelection
     /// </summary>
     public bool MayBeMeantAsExcluded(string path) =>
         !IsEverything && (_loose.Match(Top, path).HasMatches || _loose.Match(Top, $"{path}/*").HasMatches);
+
+    /// <summary>Returns the start of a glob, up to the first part that a matcher does not take literally.</summary>
+    private static string PrefixOf(string glob) =>
+        string.Join('/', glob.Split('*', '\\')[0].Split('/').TakeWhile(static name => name is not ("" or ".")));
 
     private static string Loosen(string glob) =>
         string.Join('/', OtherWildcards().Replace(glob, "*").Split('/', '\\').Where(static name => name is not ("" or ".")));

@@ -67,18 +67,26 @@ internal sealed class FolderContents
         }
     }
 
-    /// <summary>Deletes a file or a link, and the folders that this leaves empty.</summary>
-    public void Delete(string path)
+    /// <summary>Deletes files and links, and the folders that this leaves empty.</summary>
+    public void Delete(string[] paths)
     {
-        if (OperatingSystem.IsWindows() && Directory.Exists(_folder.PathOf(path)))
-            Directory.Delete(_folder.PathOf(path));
-        else
-            File.Delete(_folder.PathOf(path));
-        foreach (string above in FoldersOf(path).Reverse().Select(_folder.PathOf).TakeWhile(IsEmpty))
+        foreach (string path in paths.Select(_folder.PathOf))
+        {
+            if (OperatingSystem.IsWindows() && Directory.Exists(path))
+                Directory.Delete(path);
+            else
+                File.Delete(path);
+        }
+
+        foreach (string above in FoldersAbove(paths).Select(_folder.PathOf).Where(IsEmpty))
             Directory.Delete(above);
 
         static bool IsEmpty(string folder) => !Directory.EnumerateFileSystemEntries(folder).Any();
     }
+
+    /// <summary>Returns each folder above these paths once, because a large one is slow to list. It comes after its subfolders.</summary>
+    public static IEnumerable<string> FoldersAbove(IEnumerable<string> paths) =>
+        paths.SelectMany(FoldersOf).Distinct().OrderByDescending(static folder => folder.Length);
 
     /// <summary>Returns the folders above a path, from the top.</summary>
     public static IEnumerable<string> FoldersOf(string path) =>

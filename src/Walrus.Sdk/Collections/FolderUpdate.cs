@@ -29,7 +29,7 @@ internal sealed class FolderUpdate(ManifestRoot root, ChunkSource source, Downlo
 
         long fetched = await WritePartsAsync(wanted, changed, contents, cancellationToken).ConfigureAwait(false);
         await SyncAsync(changed.Where(file => contents.FindFile(file.Path) is not null), cancellationToken).ConfigureAwait(false);
-        Array.ForEach(deleted, contents.Delete);
+        contents.Delete(deleted);
         Array.ForEach(changed, file => Install(file, contents.FindFile(file.Path)));
         foreach (FileInfo stale in contents.Parts)
             stale.Delete();

@@ -93,6 +93,23 @@ public sealed class ManifestTests
         }
     }
 
+    [Fact]
+    public async Task Reading_around_prefixes_returns_their_files_and_at_most_two_further_pages_for_each()
+    {
+        string[] paths = [.. Enumerable.Range(0, 6000).Select(static i => $"{i % 60}/{i}").Order(CollectionPath.Order)];
+        Manifest manifest = new Network().Publish([.. paths.Select(static path => Hashed(path))]);
+        Assert.InRange(manifest.Root.Pages.Length, 10, 60);
+
+        foreach (string[] prefixes in (string[][])[["0/"], ["9/", "21/", "21/81"], ["3"], ["!"], ["none"], [""]])
+        {
+            string[] read = await manifest.ReadAroundAsync(prefixes, default).Select(static file => file.Path).ToArrayAsync();
+            Assert.Equal(paths.Where(IsWanted), read.Where(IsWanted));
+            Assert.InRange(read.Where(path => !IsWanted(path)).DistinctBy(manifest.Root.FindPage).Count(), 0, 2 * prefixes.Length);
+
+            bool IsWanted(string path) => prefixes.Any(prefix => path.StartsWith(prefix, StringComparison.Ordinal));
+        }
+    }
+
     [Fact, Scenario]
     public async Task Finding_or_changing_one_of_100000_files_transfers_little_of_the_manifest()
     {
