@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using Walrus.Client.Collections;
 using Walrus.Core.Identifiers;
@@ -37,13 +38,34 @@ internal static class FileHashing
     public static async Task<(string Path, Bytes32 Hash)[]> HashWholeAsync(CollectionFile[] files, CancellationToken cancellationToken)
     {
         var hashed = new (string, Bytes32)[files.Length];
-        await Parallel.ForAsync(0, files.Length, cancellationToken, async (index, stop) =>
+        await Parallel.ForAsync(0, files.Length, cancellationToken, (index, stop) =>
         {
-            using Stream content = files[index].Open();
-            using BufferedStream buffered = new(content, (int)Math.Clamp(content.Length, 1, ReadBytes));
-            hashed[index] = (files[index].Path, new Bytes32(await SHA256.HashDataAsync(buffered, stop).ConfigureAwait(false)));
+            hashed[index] = (files[index].Path, HashWhole(files[index], stop));
+            return ValueTask.CompletedTask;
         }).ConfigureAwait(false);
         return hashed;
+    }
+
+    /// <summary>Reads synchronously, because handing each read to another thread costs more than hashing a small file.</summary>
+    private static Bytes32 HashWhole(CollectionFile file, CancellationToken cancellationToken)
+    {
+        using Stream content = file.Open();
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(ReadBytes);
+        try
+        {
+            while (content.Read(buffer) is > 0 and int count)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                hash.AppendData(buffer, 0, count);
+            }
+
+            return new Bytes32(hash.GetHashAndReset());
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
     }
 
     private static string? FindFault(CollectionFile[] files)
