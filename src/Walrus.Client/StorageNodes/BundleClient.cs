@@ -1,4 +1,5 @@
 using Walrus.Client.Buffers;
+using Walrus.Client.Work;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
@@ -48,15 +49,16 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     }
 
     /// <summary>Stores a <see cref="NodeShare"/>. Returns the node's confirmation, or null if the node does not take shares.</summary>
+    /// <param name="progress">The node's progress in all uploads, which restarts the timeout.</param>
     public Task<NodeConfirmation?> TryPutShareAsync(
-        BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, bool isRegistered, BlsSecretKey key,
+        BlobId blob, ReadOnlyMemory<byte>[] body, BlobPersistence persistence, bool isRegistered, BlsSecretKey key, Progress progress,
         CancellationToken cancellationToken)
     {
         string path = $"v1/blobs/{blob}/slivers/share?{ConfirmQuery(persistence)}{(isRegistered ? "" : "&unregistered=true")}";
         return _shares.TryAsync(
             () => channel.SendAsync(
-                HttpMethod.Put, path, new UploadContent(body), ConfirmTimeout(body), ReadReceiptAsync, cancellationToken,
-                headers => headers.Add(NodeShare.TokenHeader, NodeShare.Token(key, blob))),
+                HttpMethod.Put, path, new UploadContent(body) { Progress = progress }, ConfirmTimeout(body), ReadReceiptAsync,
+                cancellationToken, headers => headers.Add(NodeShare.TokenHeader, NodeShare.Token(key, blob)), progress),
             hasBody: true);
 
         async Task<NodeConfirmation> ReadReceiptAsync(HttpResponseMessage response, CancellationToken token)
@@ -70,11 +72,12 @@ internal sealed class BundleClient(NodeChannel channel, StorageNodeClientOptions
     }
 
     /// <summary>
-    /// Returns the timeout for an upload's first request. It grows with the body's size, so that a small upload detects a hung node about
-    /// as quickly as a request without slivers.
+    /// Returns the timeout for an upload's first request. It grows with the body's size up to that of a bundle, so that a small upload
+    /// detects a hung node about as quickly as a request without slivers.
     /// </summary>
     public TimeSpan ConfirmTimeout(ReadOnlyMemory<byte>[] body) =>
-        options.RequestTimeout + options.TransferTimeout * body.Sum(static piece => piece.Length) / SliverBundle.MaxBytes;
+        options.RequestTimeout
+        + options.TransferTimeout * Math.Min(body.Sum(static piece => (double)piece.Length) / SliverBundle.MaxBytes, 1);
 
     /// <summary>
     /// Gets a bundle of the requested slivers that the node holds, up to <paramref name="limit"/> bytes. Returns null if the node lacks the

@@ -12,7 +12,7 @@ namespace Walrus.Client.StorageNodes;
 /// <remarks>The body is a series of <see cref="SliverBundle"/>s, each after its length. The answer is a receipt.</remarks>
 internal static class NodeShare
 {
-    /// <summary>The maximum size of a body. A larger share goes in several requests, so that its progress is visible.</summary>
+    /// <summary>The maximum size of a body. A larger share goes in several requests, so that a retry need not repeat all of it.</summary>
     public const int MaxBytes = 32 << 20;
 
     /// <summary>The size of the length before each bundle, which is a little-endian number.</summary>

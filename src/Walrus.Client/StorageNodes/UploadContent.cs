@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using Walrus.Client.Http;
+using Walrus.Client.Work;
 
 namespace Walrus.Client.StorageNodes;
 
@@ -12,6 +13,9 @@ internal sealed class UploadContent : HttpContent
 {
     private const int LargeBody = 64 << 10;
 
+    // The sockets' buffers and a node's first bundle take this much even if its disk hangs.
+    private const int BufferedBytes = 8 << 20;
+
     private readonly ReadOnlyMemory<byte>[] _pieces;
     private readonly CancellationTokenSource _closing = new();
     private readonly Lock _gate = new();
@@ -22,6 +26,9 @@ internal sealed class UploadContent : HttpContent
         _pieces = pieces;
         Headers.ContentType = new MediaTypeHeaderValue(WalrusJson.BcsMediaType);
     }
+
+    /// <summary>Is told while the receiver is taking in a long body.</summary>
+    public Progress? Progress { get; init; }
 
     /// <summary>Cancels any running copy, and waits until it no longer reads the memory.</summary>
     public async Task CloseAsync()
@@ -56,8 +63,14 @@ internal sealed class UploadContent : HttpContent
         // Flushing first makes the body a single whole write, which an in-process connection passes on without copying.
         if (_pieces is [{ Length: >= LargeBody }])
             await stream.FlushAsync(linked.Token).ConfigureAwait(false);
+        long written = 0;
         foreach (ReadOnlyMemory<byte> piece in _pieces)
+        {
             await stream.WriteAsync(piece, linked.Token).ConfigureAwait(false);
+            written += piece.Length;
+            if (written > BufferedBytes)
+                Progress?.Record();
+        }
     }
 
     protected override bool TryComputeLength(out long length)

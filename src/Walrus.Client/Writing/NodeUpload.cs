@@ -137,8 +137,8 @@ internal sealed class NodeUpload(
             return null;
         List<ReadOnlyMemory<byte>[]> bundles = Bundles(slivers, _share, endsAtGaps: false).ConvertAll(bundle => slivers.Entries(bundle));
         bundles[0] = [job.MetadataEntry, .. bundles[0]];
-        NodeConfirmation? confirmation = await client.Bundles
-            .TryPutShareAsync(Blob, NodeShare.Join(bundles), job.Persistence, job.Options.IsRegistered, key, stop).ConfigureAwait(false);
+        NodeConfirmation? confirmation = await client.Bundles.TryPutShareAsync(
+            Blob, NodeShare.Join(bundles), job.Persistence, job.Options.IsRegistered, key, History.Progress, stop).ConfigureAwait(false);
         return confirmation is null ? null : RequireEpoch(confirmation);
     }
 

@@ -9,6 +9,7 @@ using Walrus.Core.Messages;
 using Walrus.Grains.Blobs;
 using Walrus.Ledger.Objects;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Replication.Replica;
 
@@ -34,7 +35,7 @@ internal sealed partial class StoreExecutor(
     private long? _uploadStartedAt;
     private int _overtakenPayments;
 
-    // Whether nodes may hold columns for which no payment has been attempted.
+    // Whether nodes may hold columns that no registration covers.
     private bool _hasUnpaidColumns;
 
     public async Task<PublishOutcome> RunAsync(StoreProgress start, CancellationToken cancellationToken)
@@ -50,7 +51,8 @@ internal sealed partial class StoreExecutor(
                 await ExecuteAsync(step, cancellationToken);
             }
         }
-        catch (Exception ex) when (_hasUnpaidColumns && ex is InsufficientConfirmationsException or OperationCanceledException)
+        // If the ledger has just failed a payment, it would fail this one too.
+        catch (Exception ex) when (_hasUnpaidColumns && ex is not (LedgerRefusedException or LedgerSilentException))
         {
             await transactions.DiscardAsync();
             throw;
@@ -88,13 +90,14 @@ internal sealed partial class StoreExecutor(
         // S3 keeps track of absent nodes itself, and falls back to a full blob.
         if (store.Metadata.HasColumns && store.Request is { FailsFast: false, AwaitsEveryNode: false })
             await RequireNodesAsync(cancellationToken);
-        (_progress, _hasUnpaidColumns) = (_progress with { MayUploadFirst = false }, false);
+        _progress = _progress with { MayUploadFirst = false };
         if (await transactions.TryRegisterAsync(step) is not { } effects)
         {
             await WaitForOtherPaymentAsync(step, cancellationToken);
             return;
         }
 
+        _hasUnpaidColumns = false;
         _purchase = PurchaseOf(effects, step.Space);
         _progress = new StoreProgress(new BlobRegistration(_purchase.Object));
         _uploadStartedAt = null;
@@ -126,9 +129,10 @@ internal sealed partial class StoreExecutor(
 
     private async Task RegisterAndCertifyAsync(StoreStep.RegisterAndCertify step)
     {
-        (_progress, _hasUnpaidColumns) = (new StoreProgress(), false);
+        _progress = new StoreProgress();
         if (await transactions.TryRegisterAndCertifyAsync(step, _unregistered!) is not { } effects)
             return;
+        _hasUnpaidColumns = false;
         Purchase purchase = PurchaseOf(effects, step.Space);
         _outcome = Created(purchase.Object, shared: null, purchase.Operation, purchase.Cost);
     }

@@ -49,7 +49,8 @@ internal static class BlobRules
         LedgerException.Require(blob.CertifiedEpoch is null, Reason.EAlreadyCertified);
         LedgerException.Require(context.Now < blob.End, Reason.EResourceBounds);
         LedgerException.Require(message.Persistence.IsDeletable == blob.Deletable, Reason.EInvalidBlobPersistenceType);
-        LedgerException.Require(!blob.Deletable || IsMeantFor(context, blob, message.Persistence.DeletableObject), Reason.EInvalidBlobObject);
+        ObjectId? named = message.Persistence.DeletableObject;
+        LedgerException.Require(!blob.Deletable || IsMeantFor(context, blob, named), Reason.EInvalidBlobObject);
 
         // For a full blob, this is the quorum that every certificate needs. A column blob needs more.
         LedgerException.Require(certified.Weight >= context.Rules.Encoding.ShardsToCertify(blob.EncodingType), Reason.ENotEnoughStake);

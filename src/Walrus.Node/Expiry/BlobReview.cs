@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Walrus.Core.Identifiers;
+using Walrus.Ledger.Networks;
 using Walrus.Runtime.Nodes;
 using Walrus.Runtime.Replication.Replica;
 using Walrus.Storage.Slivers;
@@ -93,7 +94,11 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
     /// <summary>Logs how many unknown blobs were kept since the last call.</summary>
     public void ReportUnknown()
     {
-        if (_unknown > 0)
+        // Where uploads precede their registration, running and interrupted ones leave such blobs. After a restore, they may be lost data.
+        bool isUsual = Restored.Value == 0 && replica.Read(static machine => machine.IsActive(Feature.OneBlockStores));
+        if (_unknown > 0 && isUsual)
+            LogUnregistered(logger, node.Name, _unknown);
+        else if (_unknown > 0)
             LogUnknown(logger, node.Name, _unknown);
         _unknown = 0;
     }
@@ -111,7 +116,8 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
     }
 
     /// <summary>
-    /// Keeps an unknown blob until its recorded end epoch, which came from the ledger or from an earlier review that did not find it.
+    /// Keeps an unknown blob until its recorded end epoch. That came from the ledger, from an upload that preceded its registration, or
+    /// from an earlier review that did not find the blob.
     /// </summary>
     private async ValueTask<bool> KeepIfUnknownAsync(ISliverStore store, BlobId blob)
     {
@@ -123,8 +129,7 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
         Epoch end = new(Math.Max(earliest, Math.Min(noted?.Value ?? uint.MaxValue, now.Value + EpochsUnknown)));
         if (isBanned || end <= now)
             return false;
-        if (node.Unregistered.Find(blob) is null)
-            _unknown++;
+        _unknown++;
         if (noted != end)
             await WriteAsync(() => store.SetEndAsync(blob, end));
         return true;
@@ -157,4 +162,9 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
         "Node {Node} holds slivers that belong to no blob of the ledger (blobs: {Count}). "
         + "It keeps them for two epochs, in case a newer ledger comes back.")]
     private static partial void LogUnknown(ILogger logger, string node, int count);
+
+    [LoggerMessage(
+        3, LogLevel.Information,
+        "Node {Node} holds slivers of uploads that have not been registered (blobs: {Count}). It keeps them for two epochs.")]
+    private static partial void LogUnregistered(ILogger logger, string node, int count);
 }

@@ -104,9 +104,7 @@ internal sealed partial class SliverIntake
     {
         SliverBundle bundle = ParseBundle(body);
         bool isUnregistered = !source.IsRegistered && _replica.Read(machine => machine.FindBlob(blob) is null);
-        if (isUnregistered)
-            _node.Unregistered.GetOrAdd(blob, this);
-        else
+        if (!isUnregistered)
             await Registrations.RequireRegisteredAsync(blob, cancellationToken);
 
         bool isNew = await StoreLackingAsync(blob, bundle, source, cancellationToken);

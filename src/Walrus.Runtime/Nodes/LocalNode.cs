@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Walrus.Client.Json;
-using Walrus.Core.Buffers;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Messages;
 using Walrus.Core.Signatures;
@@ -74,9 +73,6 @@ internal sealed class LocalNode
     /// The expired or deleted blobs whose data must not be removed yet, with the block and epoch in which the node saw each one end.
     /// </summary>
     internal ConcurrentDictionary<BlobId, (ulong Height, Epoch Epoch)> Ended { get; } = new();
-
-    /// <summary>The latest blobs whose columns arrived before their registration. It is normal that the ledger lacks them.</summary>
-    internal LruCache<BlobId, object> Unregistered { get; } = new(capacity: 1024);
 
     internal RunningDeletions Deletions { get; } = new();
 

@@ -162,9 +162,6 @@ internal sealed class MultiDiskStore : ISliverStore, ISplitStore, IPartialReads,
     public async ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default) =>
         (await DeleteEverywhereAsync(part => part.DeleteShardAsync(shard, cancellationToken))).Sum();
 
-    public async ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default) =>
-        (await DeleteEverywhereAsync(part => part.DeleteExpiredAsync(now, cancellationToken))).Sum();
-
     public async ValueTask DropAllAsync(CancellationToken cancellationToken = default)
     {
         try

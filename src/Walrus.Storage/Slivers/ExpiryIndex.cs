@@ -30,9 +30,6 @@ internal sealed class ExpiryIndex
         return end;
     }
 
-    /// <summary>Lists the blobs that expire at or before the start of an epoch, earliest first.</summary>
-    public List<BlobId> ListExpired(Epoch now) => ListEnded(now, after: null, int.MaxValue).ConvertAll(static noted => noted.Blob);
-
     /// <inheritdoc cref="IEndIndex.ListEnded"/>
     public List<RecordedEnd> ListEnded(Epoch now, RecordedEnd? after, int limit)
     {

@@ -140,23 +140,16 @@ internal interface ISliverStore : IAsyncDisposable
     ValueTask<int> DeleteShardAsync(ShardIndex shard, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Records that a blob expires at the start of <paramref name="end"/>, replacing any previous end epoch. This also works for a blob
-    /// that has no entries yet. A blob without an end epoch is kept until it is deleted. The change is durable after the next flush.
+    /// Records the epoch in which the node must ask the ledger whether a blob has ended, replacing any previous one. It may be earlier than
+    /// the blob's real end, so the store deletes nothing by it. This also works for a blob that has no entries yet. The change is durable
+    /// after the next flush.
     /// </summary>
     /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The epoch is 0.</exception>
     ValueTask SetEndAsync(BlobId blob, Epoch end, CancellationToken cancellationToken = default);
 
-    /// <summary>Returns the epoch at whose start a blob expires, or null if the blob has no end epoch or is unknown.</summary>
+    /// <summary>Returns the end epoch that <see cref="SetEndAsync"/> has recorded, or null if there is none.</summary>
     Epoch? FindEnd(BlobId blob);
-
-    /// <summary>
-    /// Deletes every blob that expires at or before the start of <paramref name="now"/>. The cost is proportional to the amount deleted,
-    /// not to the size of the store.
-    /// </summary>
-    /// <returns>The number of deleted blobs, including those that had only an end epoch.</returns>
-    /// <exception cref="StoreUnwritableException">The disk is full, read-only or failing.</exception>
-    ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default);
 
     /// <summary>Deletes everything and assigns a new <see cref="StoreId"/>. This implements the "wipe" development fault.</summary>
     /// <exception cref="StoreUnwritableException">The disk is read-only or failing.</exception>

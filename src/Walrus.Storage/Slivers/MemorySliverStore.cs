@@ -87,18 +87,6 @@ internal sealed class MemorySliverStore(Func<Guid>? newId = null) : ISliverStore
             return _ends.Find(blob);
     }
 
-    /// <inheritdoc/>
-    public ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default)
-    {
-        lock (_writer)
-        {
-            List<BlobId> expired = _ends.ListExpired(now);
-            expired.ForEach(blob => _ends.Remove(blob));
-            Remove(() => [.. expired.SelectMany(_index.EntriesOf)]);
-            return ValueTask.FromResult(expired.Count);
-        }
-    }
-
     IReadOnlyList<RecordedEnd> IEndIndex.ListEnded(Epoch now, RecordedEnd? after, int limit)
     {
         lock (_writer)

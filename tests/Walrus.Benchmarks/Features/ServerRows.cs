@@ -36,7 +36,7 @@ internal static class ServerRows
         Directory.Delete(server.Folder, recursive: true);
         string disks = string.Join(',', Deployment.CreateDisks(server.Folder, 4));
         await trial.TimeAsync("`restore --from`", () =>
-            server.RunForTextAsync(["restore", "--from", target, "--take-over", .. key, .. data, "--disks", disks]), start + put);
+            server.RunAsync(["restore", "--from", target, "--take-over", .. key, .. data, "--disks", disks]), start + put);
         await server.RestartAsync(ServerUnderTest.Serve);
         await readAll();
 

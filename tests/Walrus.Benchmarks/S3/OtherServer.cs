@@ -131,7 +131,7 @@ internal static class OtherServer
         string beside = $"other: {medians[1]}"
             + (medians is [_, _, var old] ? $"; baseline: {old}, {medians[0].Value / old.Value:F2} times" : "");
         S3Benchmark.Print(
-            $"{load.Name}, {(load.IsRate ? "a second" : load.IsYoung ? "mean ms" : "median ms")}", $"{medians[0]}, {ratio:F2} times", beside,
+            $"{load.Name}, {load.Unit}", $"{medians[0]}, {ratio:F2} times", beside,
             $"{(load.IsRate ? '≥' : '≤')} {load.Goal} times", load.IsRate ? ratio >= load.Goal : ratio <= load.Goal);
     }
 
@@ -153,6 +153,8 @@ internal static class OtherServer
         public bool IsRead => Name.StartsWith("get", StringComparison.Ordinal);
 
         public bool IsRate => InFlight > 1;
+
+        public string Unit => IsRate ? "a second" : IsYoung ? "mean ms" : "median ms";
 
         public double GoalFor(S3BenchmarkOptions options) =>
             (options.Postgres is null ? null : ClusterGoal) ?? (options.HasColumns ? CompactGoal : null) ?? Goal;

@@ -3,6 +3,7 @@ using Walrus.Benchmarks.Network;
 using Walrus.Core.Identifiers;
 using Walrus.Storage.Slivers;
 using Walrus.Storage.Slivers.Embedded;
+using Walrus.Support.Stores;
 
 namespace Walrus.Benchmarks.Storage;
 

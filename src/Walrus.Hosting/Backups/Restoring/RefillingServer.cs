@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
 using Walrus.Client.Files;
 using Walrus.Hosting.Backups.Targets;
 using Walrus.Hosting.Options;
@@ -27,8 +29,12 @@ internal sealed class RefillingServer(TargetRestore restore, IReadOnlyDictionary
     {
         Task<bool> hasEnded = Task.FromResult(false);
         progress.Report($"Starting the server", CancellationToken.None);
-        await run(new ServerStart(ReadOptions, Announce), services => services.AddSingleton(key));
+        await run(new ServerStart(ReadOptions, Announce), AddServices);
         return await hasEnded;
+
+        // Standard output has only the command's result, which a script may parse.
+        void AddServices(IServiceCollection services) => services.AddSingleton(key)
+            .Configure<ConsoleLoggerOptions>(static log => log.LogToStandardErrorThreshold = LogLevel.Trace);
 
         Task Announce(ServerProcess process, IServiceProvider services)
         {

@@ -234,21 +234,6 @@ internal sealed class AzureBundleStore : ISliverStore, IPartialReads, IBitRot, I
         return ValueTask.FromResult(removed);
     }
 
-    public async ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default)
-    {
-        int deleted = 0;
-        for (RecordedEnd? after = null; ListEnded(now, after, PageSize) is { Count: > 0 } page; after = page[^1])
-        {
-            foreach (RecordedEnd noted in page.Where(static noted => noted.End != default))
-            {
-                await DeleteBlobAsync(noted.Blob, cancellationToken);
-                deleted++;
-            }
-        }
-
-        return deleted;
-    }
-
     /// <summary>
     /// Checks that the store still belongs to this process, rebuilds an index that has failed, and frees some space. Call it periodically.
     /// </summary>

@@ -16,7 +16,6 @@ namespace Walrus.Storage.Slivers.Embedded;
 internal sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot, IEndIndex, IDiskStore, ILocalStore
 {
     private const string IndexFolder = "index";
-    private const int ExpiredAtATime = 256;
 
     private readonly StoreWriter _writer;
     private readonly ReadFailures _failures;
@@ -240,23 +239,6 @@ internal sealed class EmbeddedSliverStore : ISliverStore, IPartialReads, IBitRot
     {
         ArgumentOutOfRangeException.ThrowIfZero(end.Value, nameof(end));
         await RecordIfAsync(catalog => catalog.FindBlob(blob).End != end, LogRecordKind.End, new(blob, end.Value), cancellationToken);
-    }
-
-    /// <inheritdoc/>
-    public async ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default)
-    {
-        int deleted = 0;
-        // Delete one page at a time, so that puts can run in between.
-        for (int page = ExpiredAtATime; page == ExpiredAtATime; deleted += page)
-        {
-            await Writer.RecordAsync(catalog =>
-            {
-                List<RecordedEnd> expired = catalog.ListEnded(now, after: null, ExpiredAtATime);
-                page = expired.Count;
-                return expired.ConvertAll(static noted => LogEntry.Note(LogRecordKind.DeleteBlob, new EntryKey(noted.Blob, 0)));
-            }, cancellationToken);
-        }
-        return deleted;
     }
 
     /// <inheritdoc/>

@@ -82,9 +82,6 @@ internal class WatchedStore(ISliverStore inner) : ISliverStore
 
     public Epoch? FindEnd(BlobId blob) => inner.FindEnd(blob);
 
-    public ValueTask<int> DeleteExpiredAsync(Epoch now, CancellationToken cancellationToken = default) =>
-        inner.DeleteExpiredAsync(now, cancellationToken);
-
     public ValueTask DropAllAsync(CancellationToken cancellationToken = default) => inner.DropAllAsync(cancellationToken);
 
     public IReadOnlyList<BlobId> ListBlobs(BlobId? after, int limit) => inner.ListBlobs(after, limit);
