@@ -100,7 +100,7 @@ internal sealed class Deployment : IAsyncDisposable
     /// <summary>Runs the <c>walrus</c> command against this server, and returns its JSON.</summary>
     public async Task<JsonNode> RunAsync(params string[] arguments) => JsonNode.Parse(await RunForTextAsync([.. arguments, "--json"]))!;
 
-    public Task<string> RunForTextAsync(string[] arguments) =>
+    private Task<string> RunForTextAsync(string[] arguments) =>
         RunProgramAsync("dotnet", [Path.Combine(AppContext.BaseDirectory, "walrus.dll"), .. arguments]);
 
     public async Task<string> RunProgramAsync(string program, string[] arguments)
