@@ -29,8 +29,15 @@ internal static class AdoptRulesCommand
             NodeOperator owner = await NodeOperator.OpenAsync(gateway, parsed.GetValue(keys), console, cancellationToken);
             ShardMarket market = await owner.ReadMarketAsync(cancellationToken);
             List<Tally> tallies = [];
-            foreach (MissingRuleBody missing in ListAdoptable(market.Body, console))
-                tallies.Add(await VoteAsync(owner, market, missing, cancellationToken));
+            MissingRuleBody[] rules = ListAdoptable(market.Body, console);
+            RegisteredNodeBody[] own = rules is [] ? [] : SetParameterCommand.RequireVoters(owner, market);
+            int proposed = 0;
+            foreach (MissingRuleBody missing in LimitProposals(rules, own.Length, console))
+            {
+                RegisteredNodeBody proposer = own[missing.Proposal is null ? proposed++ / ProposalRules.MaxOpenPerNode : 0];
+                tallies.Add(await VoteAsync(owner, market, missing, proposer, cancellationToken));
+            }
+
             return (IReport)new Report(output => WriteText(output, tallies), json => WriteJson(json, tallies));
         });
     }
@@ -68,12 +75,34 @@ internal static class AdoptRulesCommand
         bool IsWaiting(GovernedChange.Activate change) => SetParameterCommand.ExplainLagging(network, change) is not null;
     }
 
+    /// <summary>
+    /// Leaves out the newest rules if the operator's nodes may not open that many proposals. GradualExpiry stays, because an epoch may be
+    /// waiting for it.
+    /// </summary>
+    private static IEnumerable<MissingRuleBody> LimitProposals(MissingRuleBody[] rules, int nodes, CommandConsole console)
+    {
+        MissingRuleBody[] later =
+        [
+            .. rules.Where(static rule => rule.Proposal is null)
+                .OrderByDescending(static rule => rule.Feature == nameof(Feature.GradualExpiry))
+                .Skip(nodes * ProposalRules.MaxOpenPerNode),
+        ];
+        if (later is not [])
+        {
+            console.Error.WriteLine(
+                $"A node may open {ProposalRules.MaxOpenPerNode} proposals at a time. Run this command again in the next epoch, for "
+                + $"{string.Join(", ", later.Select(static rule => rule.Feature))}.");
+        }
+
+        return rules.Except(later);
+    }
+
     private static async Task<Tally> VoteAsync(
-        NodeOperator owner, ShardMarket market, MissingRuleBody rule, CancellationToken cancellationToken)
+        NodeOperator owner, ShardMarket market, MissingRuleBody rule, RegisteredNodeBody proposer, CancellationToken cancellationToken)
     {
         RegisteredNodeBody[] own = SetParameterCommand.RequireVoters(owner, market);
         GovernedChange.Activate change = new(Enum.Parse<Feature>(rule.Feature));
-        ObjectId proposal = rule.Proposal ?? await SetParameterCommand.OpenProposalAsync(owner, own[0], change, cancellationToken);
+        ObjectId proposal = rule.Proposal ?? await SetParameterCommand.OpenProposalAsync(owner, proposer, change, cancellationToken);
         RegisteredNodeBody[] voters = [.. own.Where(node => !rule.Voters.Contains(node.Id))];
         int inFavor = rule.ShardsInFavor;
         foreach (RegisteredNodeBody voter in voters)

@@ -82,6 +82,19 @@ public sealed class OpenNetworkTests
     }
 
     [Fact]
+    public async Task Adopt_rules_leaves_the_newest_rule_for_later_if_one_node_cannot_propose_all()
+    {
+        await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 1, Shards = 7, WithoutNewRules = true });
+        WalrusNetwork network = await live.GetAsync();
+        await StateAsync(network, "2.0", 0);
+
+        CliRun adoption = await live.RunAsync(["node", "adopt-rules", "--keys", live.WriteKeys()]);
+
+        Assert.Contains("again in the next epoch, for OneBlockStores.", adoption.Error, StringComparison.Ordinal);
+        Assert.Contains("GradualExpiry: 7 of 7 shards", adoption.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Adopt_rules_ends_an_epoch_that_was_held_back_because_too_many_blobs_expire()
     {
         await using LiveNetwork live = new(new WalrusNetworkOptions { Nodes = 4, Shards = 40, WithoutNewRules = true });

@@ -18,6 +18,7 @@ public sealed class ChallengeCrashTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Suite(Suite.Crashes)]
     public async Task Nodes_that_restart_in_time_during_a_challenge_are_paid()
     {
         const int victim = 1;

@@ -103,12 +103,12 @@ public sealed class NodeStatementTests
     }
 
     [Fact]
-    public async Task Nodes_of_a_new_network_announce_a_release_without_rules_of_its_own_once()
+    public async Task Nodes_of_a_new_network_do_not_announce_the_release_that_its_rules_imply()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(Options with { WithoutNewRules = false, StatesReleases = true });
         await Until("all count as current", () => network.Ledger.Read(static machine => machine.LaggingMembers(Release.Current) is []));
         await network.Clock.AdvanceEpochsAsync(1, Cancel);
-        Assert.Equal(network.Nodes.Count, CountProfileChanges(network));
+        Assert.Equal(0, CountProfileChanges(network));
     }
 
     private static NodeProfile ProfileOf(WalrusNetwork network, int node) =>

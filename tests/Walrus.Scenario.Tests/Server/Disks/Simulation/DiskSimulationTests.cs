@@ -16,6 +16,7 @@ public sealed class DiskSimulationTests
         DiskSimulation.RunAsync(seed, new Layout(Nodes: 4, Disks: 4), accidents);
 
     [Theory]
+    [Suite(Suite.Disks)]
     [InlineData(2, Accident.SlowDisk)]
     [InlineData(3, Accident.SlowDisk)]
     [InlineData(1, Accident.Stream)]
