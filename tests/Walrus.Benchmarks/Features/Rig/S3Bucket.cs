@@ -75,7 +75,8 @@ internal sealed record S3Bucket(HttpClient Http, Uri Endpoint, string Name, stri
     /// <summary>Starts a session that reaches only the keys with this prefix.</summary>
     public async Task<S3Bucket> AssumeRoleAsync(string prefix)
     {
-        string policy = $$"""{"Statement": [{"Effect": "Allow", "Action": "s3:*Object", "Resource": "arn:aws:s3:::{{Name}}/{{prefix}}*"}]}""";
+        string policy =
+            $$"""{"Statement": [{"Effect": "Allow", "Action": "s3:*Object", "Resource": "arn:aws:s3:::{{Name}}/{{prefix}}*"}]}""";
         string form = $"Action=AssumeRole&Version=2011-06-15&RoleSessionName=player&Policy={Uri.EscapeDataString(policy)}";
         SignatureV4 signer = new(Secret, DateTimeOffset.UtcNow, service: SignatureV4.StsService);
         KeyValuePair<string, string>[] signed = [new("host", Endpoint.Authority), new("x-amz-date", signer.Time)];
