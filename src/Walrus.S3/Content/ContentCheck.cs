@@ -24,24 +24,32 @@ internal sealed class ContentCheck(CatalogDatabase catalog, ContentReader reader
     /// <summary>Returns the reason why the last <c>ReadAsync</c> call could not read an extent, or null if there was no failure.</summary>
     public string? FindFailure(long extent) => _results.GetValueOrDefault(extent);
 
-    /// <summary>Reads the extents one at a time, and pauses after each read to stay within the rate limit.</summary>
-    public async Task ReadAsync(IEnumerable<long> extents, CancellationToken cancellationToken)
+    /// <summary>Reads the extents, and pauses after each read to stay within the rate limit. Neighbors in a pack share a read.</summary>
+    public async Task ReadAsync(IEnumerable<Extent> extents, CancellationToken cancellationToken)
     {
         if (_results.Count > MaxResults)
             _results.Clear();
-        foreach (long id in extents.Where(id => !_results.ContainsKey(id)))
+        IEnumerable<Extent> unread = extents.DistinctBy(static extent => extent.Id).Where(extent => !_results.ContainsKey(extent.Id));
+        foreach (ExtentRun planned in ExtentRun.Split(unread))
         {
-            // The extent may have moved, or been deleted, while earlier ones were read.
-            if (await catalog.QueryAsync(db => db.FindExtentsAsync([id])) is not [{ Location: not null } extent])
-                continue;
-
-            long started = time.GetTimestamp();
-            _results[id] = await TryReadAsync(extent, cancellationToken);
-            TimeSpan rest = TimeSpan.FromSeconds((double)extent.Length / bytesPerSecond) - time.GetElapsedTime(started);
-            Task resting = rest > TimeSpan.Zero ? Task.Delay(rest, time, cancellationToken) : Task.CompletedTask;
-            Interlocked.Add(ref _readBytes, extent.Length);
-            await resting;
+            // The extents may have moved, or been deleted, while earlier ones were read.
+            List<Extent> current = await catalog.QueryAsync(db => db.FindExtentsAsync([.. planned.Extents.Select(static of => of.Id)]));
+            foreach (ExtentRun run in ExtentRun.Split(current.Where(static extent => extent.Location is not null)))
+                await ReadAndRestAsync(run, cancellationToken);
         }
+    }
+
+    private async Task ReadAndRestAsync(ExtentRun run, CancellationToken cancellationToken)
+    {
+        long started = time.GetTimestamp();
+        // If a run cannot be read, some of its files may still be readable.
+        bool isRead = run.Extents.Count > 1 && await TryReadAsync(run.Whole, cancellationToken) is null;
+        foreach (Extent extent in run.Extents)
+            _results[extent.Id] = isRead ? null : await TryReadAsync(extent, cancellationToken);
+        TimeSpan rest = TimeSpan.FromSeconds((double)run.Whole.Length / bytesPerSecond) - time.GetElapsedTime(started);
+        Task resting = rest > TimeSpan.Zero ? Task.Delay(rest, time, cancellationToken) : Task.CompletedTask;
+        Interlocked.Add(ref _readBytes, run.Extents.Sum(static extent => extent.Length));
+        await resting;
     }
 
     private async Task<string?> TryReadAsync(Extent extent, CancellationToken cancellationToken)

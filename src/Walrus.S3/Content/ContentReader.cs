@@ -66,8 +66,7 @@ internal sealed class ContentReader(S3Setup setup, CatalogDatabase catalog, Blob
         ConcurrentDictionary<long, byte[]> results = [];
         ConcurrentDictionary<BlobId, Exception> unreadable = [];
         ParallelOptions parallel = new() { MaxDegreeOfParallelism = 8, CancellationToken = cancellationToken };
-        IEnumerable<ExtentRun> runs = extents.GroupBy(static extent => extent.Location?.Object).SelectMany(ExtentRun.Split);
-        await Parallel.ForEachAsync(runs, parallel, async (run, stop) =>
+        await Parallel.ForEachAsync(ExtentRun.Split(extents), parallel, async (run, stop) =>
         {
             // If a whole run cannot be read, its files may have moved, and only a read of one file follows that.
             byte[]? all = run.Extents.Count > 1 ? await TryReadAsync(run.Whole, stop) : null;

@@ -14,8 +14,13 @@ internal sealed class ExtentRun(Extent first)
 
     private long End => StartOf(Extents[^1]) + Extents[^1].Length;
 
-    /// <summary>Splits the extents of one blob, or those that are in the database, into runs.</summary>
-    public static List<ExtentRun> Split(IEnumerable<Extent> ofBlob)
+    public static List<ExtentRun> Split(IEnumerable<Extent> extents) =>
+        [.. extents.GroupBy(static extent => extent.Location?.Object).SelectMany(SplitBlob)];
+
+    /// <summary>Returns where an extent begins in <see cref="Whole"/>.</summary>
+    public long OffsetOf(Extent extent) => StartOf(extent) - StartOf(first);
+
+    private static List<ExtentRun> SplitBlob(IEnumerable<Extent> ofBlob)
     {
         List<ExtentRun> runs = [];
         foreach (Extent extent in ofBlob.OrderBy(StartOf))
@@ -28,9 +33,6 @@ internal sealed class ExtentRun(Extent first)
 
         return runs;
     }
-
-    /// <summary>Returns where an extent begins in <see cref="Whole"/>.</summary>
-    public long OffsetOf(Extent extent) => StartOf(extent) - StartOf(first);
 
     private static long StartOf(Extent extent) => extent.Location?.Offset ?? 0;
 }

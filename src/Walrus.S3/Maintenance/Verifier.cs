@@ -86,7 +86,7 @@ internal sealed class Verifier(CatalogDatabase catalog, ContentAudit audit, Cont
         List<AuditEntry> entries = page.Entries;
         if (_content is not null)
         {
-            await _content.ReadAsync(entries.SelectMany(static entry => entry.AllExtents).Select(static of => of.Id), cancellationToken);
+            await _content.ReadAsync(entries.SelectMany(static entry => entry.AllExtents), cancellationToken);
             // Reload the page, because reading can take hours and objects may have been moved or deleted in that time.
             entries = await page.ReloadAsync();
         }

@@ -94,7 +94,7 @@ public sealed class VerifierTests(Networks networks)
         FakeTimeProvider time = new();
         ContentCheck check = new(catalog, bucket.Service<ContentReader>(), time, bytesPerSecond: Size / 10);
 
-        Task reading = check.ReadAsync([extents[0].Id, extents[0].Id, extents[1].Id], TestContext.Current.CancellationToken);
+        Task reading = check.ReadAsync([extents[0], extents[0], extents[1]], TestContext.Current.CancellationToken);
         await Until("the first extent is read", () => check.ReadBytes > 0);
         time.Advance(TimeSpan.FromSeconds(9));
         await bucket.DeleteAsync("later");
@@ -104,6 +104,29 @@ public sealed class VerifierTests(Networks networks)
         await reading;
         Assert.Equal(extents[0].Length, check.ReadBytes);
         Assert.Equal("key", Assert.Single(await page.ReloadAsync()).Key);
+    }
+
+    [Fact]
+    public async Task The_files_of_a_pack_are_read_together()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await network.CreateBucketAsync("bucket", "compact");
+        await bucket.PutSizesAsync(1000, 1001, 1002);
+        await bucket.WaitAsync(minutes: 6);
+        CatalogDatabase catalog = bucket.Service<CatalogDatabase>();
+        AuditPage page = await new AuditPages(catalog).ListAsync(await catalog.QueryAsync(db => db.GetBucketAsync("bucket"))).FirstAsync();
+        Extent[] extents = [.. page.Entries.SelectMany(static entry => entry.AllExtents)];
+        FakeTimeProvider time = new();
+        ContentCheck check = new(catalog, bucket.Service<ContentReader>(), time, bytesPerSecond: 1);
+
+        // The clock stands still, so the pause after the first read does not end.
+        Task reading = check.ReadAsync(extents, TestContext.Current.CancellationToken);
+        await Until("a read has ended", () => check.ReadBytes > 0);
+
+        Assert.Equal(extents.Sum(static extent => extent.Length), check.ReadBytes);
+        time.Advance(TimeSpan.FromDays(1));
+        await reading;
+        Assert.All(extents, extent => Assert.Null(check.FindFailure(extent.Id)));
     }
 
     private static async Task<(TestBucket, BlobId)> PutAsync(WalrusNetwork network, string encoding)
