@@ -31,6 +31,9 @@ internal sealed class RelayStore(
     private readonly Gateway _relay = new(url, console.Network);
     private readonly AccountSession _session = new(gateway, account, maxFee);
 
+    // The account is listed once for all files, and again after a store that left a registration behind.
+    private ILookup<BlobId?, ObjectId>? _objects;
+
     /// <summary>Whether to register a blob again even if the account has an unused registration for it.</summary>
     public bool IgnoresResources { get; init; }
 
@@ -76,6 +79,7 @@ internal sealed class RelayStore(
         }
         catch (Exception ex) when (NetworkFailure.ExplainAny(ex) is { } explained)
         {
+            _objects = null;
             string spent = registered.Cost > 0 ? $"{HumanText.Wal(registered.Cost)} were spent on it." : "Nothing more was spent.";
             CommandFailedException unfinished = new(
                 $"The blob is registered, but not stored: {(ex is StoreRefusedException ? ex : explained).Message}",
@@ -118,7 +122,8 @@ internal sealed class RelayStore(
     /// </summary>
     private async Task<Registered?> FindRegisteredAsync(BlobId blob, StoreOrder order, CancellationToken cancellationToken)
     {
-        await foreach (LedgerBlob found in _session.Owned.GetBlobsAsync(blob, cancellationToken))
+        _objects ??= await _session.Owned.IndexBlobsAsync(cancellationToken);
+        await foreach (LedgerBlob found in _session.Owned.FetchBlobsAsync(_objects[blob], cancellationToken))
         {
             if (found.CertifiedEpoch is null && found.Deletable == !order.Permanent && found.Storage.End >= EndOf(order))
                 return new Registered(found, Cost: 0, default);

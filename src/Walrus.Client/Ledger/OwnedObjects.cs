@@ -30,10 +30,24 @@ internal sealed class OwnedObjects(LedgerClient ledger, Address owner)
     public IAsyncEnumerable<LedgerObjectAnswer> GetAsync(string type, CancellationToken cancellation = default) =>
         GetAsync(type, static _ => true, cancellation);
 
+    /// <summary>Lists the ids of the account's blob objects by their blobs. It does not fetch the objects.</summary>
+    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or rejected the request.</exception>
+    public ValueTask<ILookup<BlobId?, ObjectId>> IndexBlobsAsync(CancellationToken cancellation) =>
+        ListAsync(BlobType, cancellation)
+            .ToLookupAsync(static owned => owned.BlobId, static owned => owned.Id, cancellationToken: cancellation);
+
+    /// <summary>Gets those of these blob objects that still exist.</summary>
+    /// <exception cref="LedgerApiException">The ledger API cannot be reached, or rejected the request.</exception>
+    public IAsyncEnumerable<LedgerBlob> FetchBlobsAsync(IEnumerable<ObjectId> ids, CancellationToken cancellation) =>
+        FetchAsync(ids.ToAsyncEnumerable(), cancellation).Select(ToBlob);
+
     private static LedgerBlob ToBlob(LedgerObjectAnswer item) => ApiJson.Read<BlobObjectBody>(item.Fields).ToBlob();
 
-    private async IAsyncEnumerable<LedgerObjectAnswer> GetAsync(
-        string type, Func<OwnedObjectBody, bool> isWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private IAsyncEnumerable<LedgerObjectAnswer> GetAsync(
+        string type, Func<OwnedObjectBody, bool> isWanted, CancellationToken cancellationToken) =>
+        FetchAsync(ListAsync(type, cancellationToken).Where(isWanted).Select(static owned => owned.Id), cancellationToken);
+
+    private async IAsyncEnumerable<OwnedObjectBody> ListAsync(string type, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         ObjectId? after = null;
         do
@@ -41,19 +55,21 @@ internal sealed class OwnedObjects(LedgerClient ledger, Address owner)
             string path = LedgerClient.Path($"/v1/ledger/accounts/{owner}?limit={PageSize}{(after is null ? "" : $"&after={after}")}");
             AccountBody? page = await FindPageAsync(path, cancellationToken).ConfigureAwait(false);
             after = page?.After;
-            IEnumerable<ObjectId> ids =
-                page?.Objects.Where(owned => owned.Type == type && isWanted(owned)).Select(static owned => owned.Id) ?? [];
-            foreach (ObjectId[] some in ids.Chunk(AtOnce))
-            {
-                LedgerObjectAnswer?[] found = await Task.WhenAll(some.Select(id => FindAsync(id, cancellationToken))).ConfigureAwait(false);
-                foreach (LedgerObjectAnswer? item in found)
-                {
-                    if (item is not null)
-                        yield return item;
-                }
-            }
+            foreach (OwnedObjectBody owned in page?.Objects.Where(owned => owned.Type == type) ?? [])
+                yield return owned;
         }
         while (after is not null);
+    }
+
+    private async IAsyncEnumerable<LedgerObjectAnswer> FetchAsync(
+        IAsyncEnumerable<ObjectId> ids, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (ObjectId[] some in ids.Chunk(AtOnce).WithCancellation(cancellationToken).ConfigureAwait(false))
+        {
+            LedgerObjectAnswer?[] found = await Task.WhenAll(some.Select(id => FindAsync(id, cancellationToken))).ConfigureAwait(false);
+            foreach (LedgerObjectAnswer item in found.OfType<LedgerObjectAnswer>())
+                yield return item;
+        }
     }
 
     /// <summary>Gets a page, or null if the account is not on the ledger because it has never received anything.</summary>

@@ -32,6 +32,18 @@ public sealed class RelayStoreTests(LiveNetwork network) : IDisposable
     }
 
     [Fact]
+    public async Task The_account_is_listed_once_for_all_files()
+    {
+        string wallet = await network.CreateWalletAsync();
+        string[] files = [_folder.Write("a", "the first of two"u8.ToArray()), _folder.Write("b", "the second of two"u8.ToArray())];
+        using ListingCounter listings = new(await network.CreateHandlerAsync());
+
+        (await Task.Run(() => CliRun.Of(listings, ["store", .. files, "--upload-relay", Relay, "--wallet", wallet]))).AssertDone();
+
+        Assert.Equal(1, listings.Count);
+    }
+
+    [Fact]
     public async Task An_existing_permanent_copy_is_reused_unless_forced()
     {
         string wallet = await network.CreateWalletAsync();
