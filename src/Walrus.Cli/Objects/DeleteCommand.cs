@@ -85,9 +85,8 @@ internal static class DeleteCommand
         if (asJson || failed.Length < done.Count)
             console.Write(report, asJson);
         foreach (Deletion deletion in failed[..^1])
-            console.Error.WriteLine($"Error: '{deletion.Name.Visible()}' was not deleted: {deletion.Refusal!.Visible()}");
-        throw new CommandFailedException(
-            $"'{failed[^1].Name}' was not deleted: {failed[^1].Refusal}", "`walrus list-blobs` shows the blobs of the account.");
+            console.Error.WriteLine($"Error: {deletion.DescribeFailure().Visible()}");
+        throw new CommandFailedException(failed[^1].DescribeFailure(), "`walrus list-blobs` shows the blobs of the account.");
     }
 
     private static void WriteText(TextWriter output, List<Deletion> done)

@@ -16,8 +16,16 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
     /// <summary>Whether the user declined the confirmation.</summary>
     public bool IsAborted { get; init; }
 
+    /// <summary>Whether the transaction got no answer, so that the item may be deleted despite its <see cref="Refusal"/>.</summary>
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>Whether the search found nothing to delete. A failure shortens <see cref="Objects"/>, but does not change this.</summary>
+    private bool IsNotFound { get; } = Objects.Count == 0;
+
     /// <summary>The blob's status on the storage nodes after the deletion, or null if they were not queried or did not agree.</summary>
     public BlobStatus? Status { get; init; }
+
+    public string DescribeFailure() => $"'{Name}' {(IsInDoubt ? "may have been" : "was not")} deleted: {Refusal}";
 
     public void WriteJson(Utf8JsonWriter json)
     {
@@ -35,7 +43,7 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
             BlobStatusJson.Write(json, Status);
         }
 
-        json.WriteBoolean("noBlobFound", Objects.Count == 0);
+        json.WriteBoolean("noBlobFound", IsNotFound);
         if (Refusal is not null)
             json.WriteString("error", Refusal);
         json.WriteBoolean("aborted", IsAborted);

@@ -1,16 +1,23 @@
+using System.Net;
 using Walrus.Cli.Network;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
+using Walrus.Core.Identifiers;
 using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 
 namespace Walrus.Cli.Objects;
 
-/// <summary>Deletes items in as few transactions as they fit in. An item that the ledger refuses does not stop the others.</summary>
+/// <summary>
+/// Deletes items in as few transactions as they fit in. An item that the ledger refuses does not stop the others, but any other error does.
+/// </summary>
 /// <param name="remains">Asks the nodes about the deleted blobs, or null if they are not to be asked.</param>
 internal sealed class DeletionRun(AccountSession session, RemainingCopies? remains)
 {
     private const int QueriesAtOnce = 8;
+
+    private readonly HashSet<ObjectId> _deleted = [];
+    private bool _hasStopped;
 
     /// <summary>Returns the outcome of each item, in the same order.</summary>
     public async Task<List<Deletion>> CarryOutAsync(List<Deletion> items, CancellationToken cancellationToken)
@@ -19,7 +26,7 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
         foreach (Deletion[] batch in Batch(items))
         {
             BlobStatus?[] before = await QueryAsync(batch, earlier: null, cancellationToken);
-            Deletion[] outcomes = await DeleteTogetherAsync(batch, cancellationToken);
+            Deletion[] outcomes = await DeleteAsync(batch, cancellationToken);
             BlobStatus?[] after = await QueryAsync(outcomes, before, cancellationToken);
             done.AddRange(outcomes.Zip(after, static (outcome, status) => outcome with { Status = status }));
         }
@@ -39,6 +46,9 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
         }
     }
 
+    private static bool IsRefusal(Exception failure) =>
+        failure is TransactionAbortedException or LedgerApiException { Code: < HttpStatusCode.InternalServerError };
+
     private static bool MayHaveTakenEffect(Exception failure) =>
         failure is LedgerApiException { Reason: LedgerApiException.OutcomeUnknown } or OperationCanceledException;
 
@@ -46,10 +56,12 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
     private async Task<BlobStatus?[]> QueryAsync(Deletion[] items, BlobStatus?[]? earlier, CancellationToken cancellationToken)
     {
         var statuses = new BlobStatus?[items.Length];
+        if (remains is null || _hasStopped)
+            return statuses;
         ParallelOptions turns = new() { MaxDegreeOfParallelism = QueriesAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, items.Length, turns, async (index, stop) =>
         {
-            if (remains is null || items[index] is not { Refusal: null, Blob: { } blob })
+            if (items[index] is not { Refusal: null, Blob: { } blob })
                 return;
             statuses[index] =
                 await (earlier is null ? remains.QueryAsync(blob, stop) : remains.QueryAfterAsync(blob, earlier[index], stop));
@@ -57,20 +69,27 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
         return statuses;
     }
 
-    private async Task<Deletion[]> DeleteTogetherAsync(Deletion[] batch, CancellationToken cancellationToken)
+    private async Task<Deletion[]> DeleteAsync(Deletion[] batch, CancellationToken cancellationToken)
     {
-        if (batch.Count(static item => item.Objects.Count > 0) <= 1)
-            return await DeleteEachAsync(batch, cancellationToken);
+        if (_hasStopped)
+            return Fail(batch, "It was not attempted after the earlier error.", isInDoubt: false);
         try
         {
-            await SubmitAsync(batch.SelectMany(static item => item.Objects), cancellationToken);
+            // Several items can name the same object.
+            ObjectId[] objects = [.. batch.SelectMany(static item => item.Objects).Select(static blob => blob.Id).Where(IsLeft).Distinct()];
+            foreach (ObjectId[] some in objects.Chunk(TransactionLimits.MaxCommands))
+            {
+                await session.SubmitAsync(some.Select(static id => new DeleteBlob(id)), cancellationToken);
+                _deleted.UnionWith(some);
+            }
+
             return batch;
         }
         catch (Exception ex) when (NetworkFailure.Explain(ex) is { } explained)
         {
-            // A second attempt after a transaction in doubt could report a deleted object as missing.
-            return MayHaveTakenEffect(ex)
-                ? Array.ConvertAll(batch, item => item.Objects.Count == 0 ? item : Refuse(item, deleted: [], explained))
+            _hasStopped = !IsRefusal(ex);
+            return _hasStopped || batch.Count(static item => item.Objects.Count > 0) == 1
+                ? Fail(batch, $"{explained.Message} {explained.Next}", MayHaveTakenEffect(ex))
                 : await DeleteEachAsync(batch, cancellationToken);
         }
     }
@@ -79,32 +98,16 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
     {
         List<Deletion> outcomes = [];
         foreach (Deletion item in batch)
-            outcomes.Add(await DeleteAsync(item, cancellationToken));
+            outcomes.AddRange(await DeleteAsync([item], cancellationToken));
         return [.. outcomes];
     }
 
-    private async Task<Deletion> DeleteAsync(Deletion item, CancellationToken cancellationToken)
-    {
-        List<LedgerBlob> deleted = [];
-        try
-        {
-            foreach (LedgerBlob[] some in item.Objects.Chunk(TransactionLimits.MaxCommands))
-            {
-                await SubmitAsync(some, cancellationToken);
-                deleted.AddRange(some);
-            }
+    private bool IsLeft(ObjectId id) => !_deleted.Contains(id);
 
-            return item;
-        }
-        catch (Exception ex) when (NetworkFailure.Explain(ex) is { } explained)
-        {
-            return Refuse(item, deleted, explained);
-        }
-    }
-
-    private static Deletion Refuse(Deletion item, List<LedgerBlob> deleted, CommandFailedException cause) =>
-        item with { Objects = deleted, Refusal = $"{cause.Message} {cause.Next}" };
-
-    private Task<TransactionEffects> SubmitAsync(IEnumerable<LedgerBlob> objects, CancellationToken cancellationToken) =>
-        session.SubmitAsync(objects.Select(static blob => new DeleteBlob(blob.Id)), cancellationToken);
+    /// <summary>Marks the items that have objects left as failed.</summary>
+    private Deletion[] Fail(Deletion[] batch, string cause, bool isInDoubt) => Array.ConvertAll(
+        batch,
+        item => item.Objects.Any(blob => IsLeft(blob.Id))
+            ? item with { Objects = [.. item.Objects.Where(blob => !IsLeft(blob.Id))], Refusal = cause, IsInDoubt = isInDoubt }
+            : item);
 }

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Text.Json;
+using Walrus.Ledger.Commands;
 using Walrus.Ledger.Transactions;
 using Walrus.Network.Support.Cli.Support;
 
@@ -40,6 +42,35 @@ public sealed class DeletingManyTests(LiveNetwork network) : IDisposable
         Assert.Contains($"'{foreign[0]}' was not deleted", run.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_object_that_is_named_twice_is_deleted_once()
+    {
+        string wallet = await network.CreateWalletAsync();
+        string[] ids = await StoreAsync(wallet, 2, "id");
+        using TransactionProxy proxy = new(await network.CreateHandlerAsync(), static (_, forward) => forward());
+
+        (await proxy.RunAsync("delete", ids[0], ids[1], ids[0], "--yes", "--wallet", wallet)).AssertDone();
+
+        Assert.Equal(2, Assert.Single(proxy.Sent).Transaction.Commands.OfType<DeleteBlob>().Count());
+    }
+
+    [Fact, Scenario]
+    public async Task A_transaction_in_doubt_stops_the_run_and_is_reported_as_such()
+    {
+        string wallet = await network.CreateWalletAsync();
+        string[] ids = await StoreAsync(wallet, 2, "id"), foreign = await StoreAsync(await network.CreateWalletAsync(), 1, "id");
+        // The ledger refuses the whole batch, so each item gets a transaction of its own.
+        using TransactionProxy proxy = new(await network.CreateHandlerAsync(), static (number, forward) =>
+            number == 1 ? forward() : Task.FromResult(new HttpResponseMessage(HttpStatusCode.GatewayTimeout)));
+
+        CliRun run = await proxy.RunAsync("delete", ids[0], ids[1], foreign[0], "--yes", "--json", "--wallet", wallet);
+
+        Assert.Equal((1, 2), (run.ExitCode, proxy.Sent.DistinctBy(static sent => sent.Digest).Count()));
+        Assert.Contains($"'{ids[0]}' may have been deleted: The outcome of transaction", run.Error, StringComparison.Ordinal);
+        Assert.Contains($"'{ids[1]}' was not deleted: It was not attempted", run.Error, StringComparison.Ordinal);
+        Assert.All(JsonElement.Parse(run.Out).EnumerateArray(), static item => Assert.False(item.GetProperty("noBlobFound").GetBoolean()));
+    }
+
     private async Task<string[]> StoreAsync(string wallet, int count, string field)
     {
         IEnumerable<string> files = Enumerable.Range(0, count).Select(index => _folder.Write($"{index}", Guid.NewGuid().ToByteArray()));
@@ -49,18 +80,5 @@ public sealed class DeletingManyTests(LiveNetwork network) : IDisposable
             .. stored.EnumerateArray().Select(item =>
                 item.GetProperty("blobStoreResult").GetProperty("newlyCreated").GetProperty("blobObject").GetProperty(field).GetString()!),
         ];
-    }
-
-    /// <summary>Counts the requests for a page of an account's objects. One for its nonce asks for a single object.</summary>
-    private sealed class ListingCounter(HttpMessageHandler gateway) : DelegatingHandler(gateway)
-    {
-        public int Count { get; private set; }
-
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            if (request.RequestUri!.Query.Contains("limit=1000", StringComparison.Ordinal))
-                Count++;
-            return base.SendAsync(request, cancellationToken);
-        }
     }
 }
