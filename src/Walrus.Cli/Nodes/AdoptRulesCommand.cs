@@ -4,6 +4,7 @@ using Walrus.Cli.Network;
 using Walrus.Cli.Output;
 using Walrus.Cli.Staking;
 using Walrus.Client.Json;
+using Walrus.Client.Ledger;
 using Walrus.Core.Identifiers;
 using Walrus.Core.Parameters;
 using Walrus.Ledger.Governance;
@@ -31,14 +32,10 @@ internal static class AdoptRulesCommand
             List<Tally> tallies = [];
             MissingRuleBody[] rules = ListAdoptable(market.Body, console);
             RegisteredNodeBody[] own = rules is [] ? [] : SetParameterCommand.RequireVoters(owner, market);
-            int proposed = 0;
-            foreach (MissingRuleBody missing in LimitProposals(rules, own.Length, console))
-            {
-                RegisteredNodeBody proposer = own[missing.Proposal is null ? proposed++ / ProposalRules.MaxOpenPerNode : 0];
-                tallies.Add(await VoteAsync(owner, market, missing, proposer, cancellationToken));
-            }
-
-            return (IReport)new Report(output => WriteText(output, tallies), json => WriteJson(json, tallies));
+            Queue<RegisteredNodeBody> proposers = new(ListProposers(own, await gateway.Ledger.GetProposalsAsync(cancellationToken)));
+            foreach (MissingRuleBody missing in LimitProposals(rules, proposers.Count, console))
+                tallies.Add(await VoteAsync(owner, market, missing, proposers, cancellationToken));
+            return (IReport)new Report(output => WriteText(output, tallies, isComplete: rules is []), json => WriteJson(json, tallies));
         });
     }
 
@@ -75,17 +72,21 @@ internal static class AdoptRulesCommand
         bool IsWaiting(GovernedChange.Activate change) => SetParameterCommand.ExplainLagging(network, change) is not null;
     }
 
+    /// <summary>Lists each node once for every proposal that it may still open.</summary>
+    private static IEnumerable<RegisteredNodeBody> ListProposers(RegisteredNodeBody[] own, ProposalsBody open) => own.SelectMany(
+        node => Enumerable.Repeat(node, ProposalRules.MaxOpenPerNode - open.Proposals.Count(proposal => proposal.Proposer == node.Id)));
+
     /// <summary>
     /// Leaves out the newest rules if the operator's nodes may not open that many proposals. GradualExpiry stays, because an epoch may be
     /// waiting for it.
     /// </summary>
-    private static IEnumerable<MissingRuleBody> LimitProposals(MissingRuleBody[] rules, int nodes, CommandConsole console)
+    private static IEnumerable<MissingRuleBody> LimitProposals(MissingRuleBody[] rules, int limit, CommandConsole console)
     {
         MissingRuleBody[] later =
         [
             .. rules.Where(static rule => rule.Proposal is null)
                 .OrderByDescending(static rule => rule.Feature == nameof(Feature.GradualExpiry))
-                .Skip(nodes * ProposalRules.MaxOpenPerNode),
+                .Skip(limit),
         ];
         if (later is not [])
         {
@@ -98,11 +99,13 @@ internal static class AdoptRulesCommand
     }
 
     private static async Task<Tally> VoteAsync(
-        NodeOperator owner, ShardMarket market, MissingRuleBody rule, RegisteredNodeBody proposer, CancellationToken cancellationToken)
+        NodeOperator owner, ShardMarket market, MissingRuleBody rule, Queue<RegisteredNodeBody> proposers,
+        CancellationToken cancellationToken)
     {
         RegisteredNodeBody[] own = SetParameterCommand.RequireVoters(owner, market);
         GovernedChange.Activate change = new(Enum.Parse<Feature>(rule.Feature));
-        ObjectId proposal = rule.Proposal ?? await SetParameterCommand.OpenProposalAsync(owner, proposer, change, cancellationToken);
+        ObjectId proposal = rule.Proposal
+            ?? await SetParameterCommand.OpenProposalAsync(owner, proposers.Dequeue(), change, cancellationToken);
         RegisteredNodeBody[] voters = [.. own.Where(node => !rule.Voters.Contains(node.Id))];
         int inFavor = rule.ShardsInFavor;
         foreach (RegisteredNodeBody voter in voters)
@@ -117,11 +120,11 @@ internal static class AdoptRulesCommand
         return new Tally(change.Feature, proposal, inFavor, market.Body.Shards);
     }
 
-    private static void WriteText(TextWriter output, List<Tally> tallies)
+    private static void WriteText(TextWriter output, List<Tally> tallies, bool isComplete)
     {
         if (tallies.Count == 0)
         {
-            output.WriteLine("The network has adopted these rules already.");
+            output.WriteLine(isComplete ? "The network has adopted these rules already." : "No rule could be proposed in this epoch.");
             return;
         }
 

@@ -60,12 +60,13 @@ internal sealed partial class RuleAdoption(
         if (voters is [] || !members.All(IsOfCluster))
             return null;
 
+        // Only one process proposes, because two proposals would divide the votes.
+        ObjectId[] proposers = [.. voters.Where(MayPropose)];
         foreach (Feature feature in ListMissing(machine))
         {
-            // Only the process of the first voter proposes, because two proposals would divide the votes.
             Proposal? proposal = machine.FindProposal(feature);
-            if (proposal is null && FindLocal(voters[0]) is { } first)
-                return new Ballot(first, new ProposeChange(voters[0], new GovernedChange.Activate(feature), default));
+            if (proposal is null && proposers is [var first, ..] && FindLocal(first) is { } sender)
+                return new Ballot(sender, new ProposeChange(first, new GovernedChange.Activate(feature), default));
             if (proposal is not null && voters.Except(proposal.NodeVotes.Keys).Where(IsLocal).ToArray() is [var next, ..])
                 return new Ballot(FindLocal(next)!, new VoteOnChange(next, proposal.Id, Support: true));
         }
@@ -73,6 +74,8 @@ internal sealed partial class RuleAdoption(
         return null;
 
         bool HasOwnVote(ObjectId id) => machine.FindNode(id) is { } node && node.GovernanceAuthority.Account == node.Account;
+
+        bool MayPropose(ObjectId id) => machine.Proposals().Count(open => open.Proposer == id) < ProposalRules.MaxOpenPerNode;
 
         bool IsOfCluster(ObjectId id) => IsLocal(id) || cluster.Hosts(machine.FindNode(id)!.Name);
 

@@ -92,6 +92,9 @@ public sealed class OpenNetworkTests
 
         Assert.Contains("again in the next epoch, for OneBlockStores.", adoption.Error, StringComparison.Ordinal);
         Assert.Contains("GradualExpiry: 7 of 7 shards", adoption.Out, StringComparison.Ordinal);
+
+        CliRun repeated = await live.RunAsync(["node", "adopt-rules", "--keys", live.WriteKeys()]);
+        Assert.Equal((0, adoption.Error), (repeated.ExitCode, repeated.Error));
     }
 
     [Fact]
