@@ -23,6 +23,7 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
     private const int MaxWaiting = 32 << 10;
 
     private int _unknown;
+    private bool _suspectsLoss;
     private bool _hasWritten;
 
     /// <summary>
@@ -94,13 +95,13 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
     /// <summary>Logs how many unknown blobs were kept since the last call.</summary>
     public void ReportUnknown()
     {
-        // Where uploads precede their registration, running and interrupted ones leave such blobs. After a restore, they may be lost data.
-        bool isUsual = Restored.Value == 0 && replica.Read(static machine => machine.IsActive(Feature.OneBlockStores));
+        // Where uploads precede their registration, running and interrupted ones leave such blobs.
+        bool isUsual = !_suspectsLoss && replica.Read(static machine => machine.IsActive(Feature.OneBlockStores));
         if (_unknown > 0 && isUsual)
             LogUnregistered(logger, node.Name, _unknown);
         else if (_unknown > 0)
             LogUnknown(logger, node.Name, _unknown);
-        _unknown = 0;
+        (_unknown, _suspectsLoss) = (0, false);
     }
 
     private async ValueTask<bool> KeepIfLiveAsync(ISliverStore store, BlobId blob)
@@ -130,6 +131,8 @@ internal sealed partial class BlobReview(LocalNode node, LedgerReplica replica, 
         if (isBanned || end <= now)
             return false;
         _unknown++;
+        // A recent restore may have lost the blob's registration. And only a registration can have set such a late end.
+        _suspectsLoss |= earliest > now.Value || noted?.Value > now.Value + EpochsUnknown;
         if (noted != end)
             await WriteAsync(() => store.SetEndAsync(blob, end));
         return true;
