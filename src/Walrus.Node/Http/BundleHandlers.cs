@@ -39,6 +39,9 @@ internal interface IInProcessConnection;
 /// <summary>Handles requests that transfer several slivers of a blob at once.</summary>
 internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
 {
+    // A piece of this size is still in the processor's cache when it is encrypted and sent.
+    private const int FlushBytes = 256 << 10;
+
     public async Task GetAsync(HttpContext context)
     {
         BlobId blob = context.Blob();
@@ -50,9 +53,12 @@ internal sealed class BundleHandlers(IBundleNode node, RequestBodies bodies)
             return;
 
         await context.Response.StartAsync(context.RequestAborted);
-        foreach (ReadOnlyMemory<byte> sliver in lent.Slivers)
-            SliverBundle.WriteEntry(axis, sliver.Span, context.Response.BodyWriter);
-        await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
+        foreach (ReadOnlyMemory<byte>[] piece in lent.Slivers.Chunk(Math.Max(FlushBytes / lent.Slivers[0].Length, 1)))
+        {
+            foreach (ReadOnlyMemory<byte> sliver in piece)
+                SliverBundle.WriteEntry(axis, sliver.Span, context.Response.BodyWriter);
+            await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
+        }
     }
 
     public async Task GetSymbolsAsync(HttpContext context)

@@ -88,21 +88,15 @@ internal sealed class HeldSlivers(LocalNode node, NodeHealer healer, IGrainFacto
     }
 
     /// <summary>
-    /// Returns the held slivers for a <see cref="SliverBundle"/>, or null. They count against the budget until they are disposed.
+    /// Returns the held slivers for a <see cref="SliverBundle"/>, or null. They count against the budget until they are disposed. All keys
+    /// have the same blob and axis, so their slivers have the same length.
     /// </summary>
     /// <exception cref="StorageNodeRefusalException">SliverCountExceedsLimit; Unavailable: too many responses are in flight.</exception>
-    public async ValueTask<LentSlivers?> ReadBundleAsync(IEnumerable<SliverKey> keys, CancellationToken cancellationToken)
+    public async ValueTask<LentSlivers?> ReadBundleAsync(BlobId blob, SliverKey[] keys, CancellationToken cancellationToken)
     {
-        List<SliverKey> held = [];
-        long length = 0;
-        foreach (SliverKey key in keys)
-        {
-            if (node.Store.FindSliverLength(key) is not { } sliver)
-                continue;
-            held.Add(key);
-            length += SliverBundle.TagLength + sliver;
-        }
-
+        SliverKey[] held = [.. keys.Intersect(Of(blob))];
+        int sliverLength = held.Select(node.Store.FindSliverLength).OfType<int>().FirstOrDefault();
+        long length = (long)held.Length * (SliverBundle.TagLength + sliverLength);
         if (length > SliverBundle.MaxBytes)
             throw new StorageNodeRefusalException(
                 StorageNodeReason.SliverCountExceedsLimit,

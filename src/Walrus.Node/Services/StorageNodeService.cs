@@ -141,7 +141,7 @@ internal sealed class StorageNodeService : IStorageNode, IBundleNode, IShareNode
         SliverKey[] keys = [.. pairs.Select(pair => KeyOf(blob, pair, axis))];
         await HoldAsync(blob, cancellationToken);
         if (await _registrations.IsServedAsync(blob, cancellationToken)
-            && await _held.ReadBundleAsync(keys, cancellationToken) is { } slivers)
+            && await _held.ReadBundleAsync(blob, keys, cancellationToken) is { } slivers)
             return slivers;
         throw Refuse(StorageNodeReason.SliverNotFound, $"this node has none of these {axis.WireName()} slivers of blob {blob}");
     }
