@@ -56,9 +56,10 @@ internal static class OtherServer
         {
             if (options.Loads.Contains(YoungPuts.Name))
                 await CompareAsync(YoungPuts, sides);
-            foreach (Side side in sides)
+            Load[] loads = [.. Loads.Where(load => options.Loads.Contains(load.Name))];
+            foreach (Side side in loads is [] ? [] : sides)
                 await side.WarmUpAsync();
-            foreach (Load load in Loads.Where(load => options.Loads.Contains(load.Name)))
+            foreach (Load load in loads)
             {
                 // Earlier objects are deleted, because merging them in the background would slow down both servers.
                 foreach (Side side in sides)

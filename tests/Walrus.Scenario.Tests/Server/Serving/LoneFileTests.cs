@@ -49,6 +49,21 @@ public sealed class LoneFileTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_larger_file_takes_one_transaction()
+    {
+        await StartAsync();
+        await _site.Root.SendAsync(HttpMethod.Put, "/balanced");
+        BlobAccount account = _site.Server.Services.GetRequiredService<BlobAccount>();
+
+        // A snapshot can add transactions to any one put.
+        await Until("a put takes one transaction", async () =>
+        {
+            ulong nonce = account.Nonce;
+            return !await WaitsAsync("balanced", 300_000) && account.Nonce == nonce + 1;
+        });
+    }
+
+    [Fact]
     public async Task A_file_does_not_wait_beside_another_or_if_the_operator_has_set_a_limit()
     {
         await StartAsync();
