@@ -72,11 +72,10 @@ public readonly struct Bytes32 : IEquatable<Bytes32>, IComparable<Bytes32>, IPar
     public int ModuloBigEndian(int modulus)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(modulus);
-        UInt128 high = ((UInt128)_w0 << 64) | _w1;
-        UInt128 low = ((UInt128)_w2 << 64) | _w3;
-        UInt128 m = (UInt128)modulus;
-        UInt128 twoTo128 = (UInt128.MaxValue % m + 1) % m;
-        return (int)((high % m * twoTo128 + low % m) % m);
+        ulong m = (ulong)modulus, twoTo64 = (ulong.MaxValue % m + 1) % m, rest = 0;
+        foreach (ulong word in (ReadOnlySpan<ulong>)[_w0, _w1, _w2, _w3])
+            rest = (rest * twoTo64 + word % m) % m;
+        return (int)rest;
     }
 
     /// <summary>Returns the bit at <paramref name="index"/>, counting from the most significant bit of the first byte.</summary>

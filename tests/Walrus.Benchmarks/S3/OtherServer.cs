@@ -55,7 +55,13 @@ internal static class OtherServer
         try
         {
             if (options.Loads.Contains(YoungPuts.Name))
+            {
+                // The server that has started last would still be compiling while the first is measured.
+                foreach (Side side in sides)
+                    await side.WaitUntilIdleAsync();
                 await CompareAsync(YoungPuts, sides);
+            }
+
             Load[] loads = [.. Loads.Where(load => options.Loads.Contains(load.Name))];
             foreach (Side side in loads is [] ? [] : sides)
                 await side.WarmUpAsync();
@@ -192,6 +198,8 @@ internal static class OtherServer
             await WarmUpAsync(new("warm-up", 200 * Kilobyte, Count: 600, InFlight: 2, Goal: 0));
             await WarmUpAsync(new("warm-up", Megabyte, Count: 1200, InFlight: 1, Goal: 0));
         }
+
+        public Task WaitUntilIdleAsync() => meter.MeasureAsync(static () => Task.CompletedTask);
 
         public async Task<Figure> RunAsync(Load load, byte[][] contents)
         {
