@@ -46,6 +46,8 @@ internal sealed record Deletion(string Named, string Name, BlobId? Blob, IReadOn
         json.WriteBoolean("noBlobFound", IsNotFound);
         if (Refusal is not null)
             json.WriteString("error", Refusal);
+        if (IsInDoubt)
+            json.WriteBoolean("inDoubt", true);
         json.WriteBoolean("aborted", IsAborted);
         json.WriteEndObject();
     }

@@ -1,4 +1,3 @@
-using System.Net;
 using Walrus.Cli.Network;
 using Walrus.Client.Ledger;
 using Walrus.Client.StorageNodes;
@@ -16,7 +15,7 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
 {
     private const int QueriesAtOnce = 8;
 
-    private readonly HashSet<ObjectId> _deleted = [];
+    private readonly HashSet<ObjectId> _deleted = [], _inDoubt = [];
     private bool _hasStopped;
 
     /// <summary>Returns the outcome of each item, in the same order.</summary>
@@ -46,9 +45,6 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
         }
     }
 
-    private static bool IsRefusal(Exception failure) =>
-        failure is TransactionAbortedException or LedgerApiException { Code: < HttpStatusCode.InternalServerError };
-
     private static bool MayHaveTakenEffect(Exception failure) =>
         failure is LedgerApiException { Reason: LedgerApiException.OutcomeUnknown } or OperationCanceledException;
 
@@ -59,24 +55,36 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
         if (remains is null || _hasStopped)
             return statuses;
         ParallelOptions turns = new() { MaxDegreeOfParallelism = QueriesAtOnce, CancellationToken = cancellationToken };
-        await Parallel.ForAsync(0, items.Length, turns, async (index, stop) =>
+        try
+        {
+            await Parallel.ForAsync(0, items.Length, turns, QueryOneAsync);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The user still needs the report of what has been deleted.
+            _hasStopped = true;
+        }
+
+        return statuses;
+
+        async ValueTask QueryOneAsync(int index, CancellationToken stop)
         {
             if (items[index] is not { Refusal: null, Blob: { } blob })
                 return;
             statuses[index] =
                 await (earlier is null ? remains.QueryAsync(blob, stop) : remains.QueryAfterAsync(blob, earlier[index], stop));
-        });
-        return statuses;
+        }
     }
 
     private async Task<Deletion[]> DeleteAsync(Deletion[] batch, CancellationToken cancellationToken)
     {
         if (_hasStopped)
-            return Fail(batch, "It was not attempted after the earlier error.", isInDoubt: false);
+            return Fail(batch, "The command stopped before this item.");
+
+        // Several items can name the same object.
+        ObjectId[] objects = [.. batch.SelectMany(static item => item.Objects).Select(static blob => blob.Id).Where(IsLeft).Distinct()];
         try
         {
-            // Several items can name the same object.
-            ObjectId[] objects = [.. batch.SelectMany(static item => item.Objects).Select(static blob => blob.Id).Where(IsLeft).Distinct()];
             foreach (ObjectId[] some in objects.Chunk(TransactionLimits.MaxCommands))
             {
                 await session.SubmitAsync(some.Select(static id => new DeleteBlob(id)), cancellationToken);
@@ -87,9 +95,11 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
         }
         catch (Exception ex) when (NetworkFailure.Explain(ex) is { } explained)
         {
-            _hasStopped = !IsRefusal(ex);
+            if (MayHaveTakenEffect(ex))
+                _inDoubt.UnionWith(objects.Where(IsLeft));
+            _hasStopped = ex is not TransactionAbortedException;
             return _hasStopped || batch.Count(static item => item.Objects.Count > 0) == 1
-                ? Fail(batch, $"{explained.Message} {explained.Next}", MayHaveTakenEffect(ex))
+                ? Fail(batch, $"{explained.Message} {explained.Next}")
                 : await DeleteEachAsync(batch, cancellationToken);
         }
     }
@@ -104,10 +114,13 @@ internal sealed class DeletionRun(AccountSession session, RemainingCopies? remai
 
     private bool IsLeft(ObjectId id) => !_deleted.Contains(id);
 
-    /// <summary>Marks the items that have objects left as failed.</summary>
-    private Deletion[] Fail(Deletion[] batch, string cause, bool isInDoubt) => Array.ConvertAll(
-        batch,
-        item => item.Objects.Any(blob => IsLeft(blob.Id))
-            ? item with { Objects = [.. item.Objects.Where(blob => !IsLeft(blob.Id))], Refusal = cause, IsInDoubt = isInDoubt }
-            : item);
+    private Deletion[] Fail(Deletion[] batch, string cause) => Array.ConvertAll(batch, item => Fail(item, cause));
+
+    /// <summary>Marks an item as failed if it has objects left.</summary>
+    private Deletion Fail(Deletion item, string cause) => !item.Objects.Any(blob => IsLeft(blob.Id)) ? item : item with
+    {
+        Objects = [.. item.Objects.Where(blob => !IsLeft(blob.Id))],
+        Refusal = cause,
+        IsInDoubt = item.Objects.Any(blob => _inDoubt.Contains(blob.Id)),
+    };
 }

@@ -31,7 +31,7 @@ internal sealed class RelayStore(
     private readonly Gateway _relay = new(url, console.Network);
     private readonly AccountSession _session = new(gateway, account, maxFee);
 
-    // The account is listed once for all files, and again after a store that left a registration behind.
+    // The account is listed once for all files, and again after a store that may have left a registration behind.
     private ILookup<BlobId?, ObjectId>? _objects;
 
     /// <summary>Whether to register a blob again even if the account has an unused registration for it.</summary>
@@ -68,6 +68,7 @@ internal sealed class RelayStore(
         if (order is { Permanent: true, Force: false } && await FindPermanentAsync(metadata.BlobId, order, cancellationToken) is { } copy)
             return RelayReceipt.OfCopy(metadata.BlobId, copy);
         Registered? known = IgnoresResources ? null : await FindRegisteredAsync(metadata.BlobId, order, cancellationToken);
+        (ILookup<BlobId?, ObjectId>? listed, _objects) = (_objects, null);
         Registered registered = known
             ?? await new Registration(metadata.BlobId, metadata.Metadata.ComputeRoot(), source.Length, order.Epochs, !order.Permanent)
                 .SubmitAsync(_session, cancellationToken);
@@ -75,11 +76,11 @@ internal sealed class RelayStore(
         {
             ConfirmationCertificate certificate = await UploadAsync(source, registered.Blob, label, cancellationToken);
             (LedgerBlob blob, ObjectId? shared, ulong fee) = await CertifyAsync(registered.Blob, certificate, order, cancellationToken);
+            _objects = listed;
             return RelayReceipt.OfBlob(blob, shared, registered.Cost + fee, known is null ? order.Epochs : null);
         }
         catch (Exception ex) when (NetworkFailure.ExplainAny(ex) is { } explained)
         {
-            _objects = null;
             string spent = registered.Cost > 0 ? $"{HumanText.Wal(registered.Cost)} were spent on it." : "Nothing more was spent.";
             CommandFailedException unfinished = new(
                 $"The blob is registered, but not stored: {(ex is StoreRefusedException ? ex : explained).Message}",

@@ -63,12 +63,14 @@ public sealed class DeletingManyTests(LiveNetwork network) : IDisposable
         using TransactionProxy proxy = new(await network.CreateHandlerAsync(), static (number, forward) =>
             number == 1 ? forward() : Task.FromResult(new HttpResponseMessage(HttpStatusCode.GatewayTimeout)));
 
-        CliRun run = await proxy.RunAsync("delete", ids[0], ids[1], foreign[0], "--yes", "--json", "--wallet", wallet);
+        CliRun run = await proxy.RunAsync("delete", ids[0], ids[1], foreign[0], ids[0], "--yes", "--json", "--wallet", wallet);
 
         Assert.Equal((1, 2), (run.ExitCode, proxy.Sent.DistinctBy(static sent => sent.Digest).Count()));
         Assert.Contains($"'{ids[0]}' may have been deleted: The outcome of transaction", run.Error, StringComparison.Ordinal);
-        Assert.Contains($"'{ids[1]}' was not deleted: It was not attempted", run.Error, StringComparison.Ordinal);
-        Assert.All(JsonElement.Parse(run.Out).EnumerateArray(), static item => Assert.False(item.GetProperty("noBlobFound").GetBoolean()));
+        Assert.Contains($"'{ids[1]}' was not deleted: The command stopped", run.Error, StringComparison.Ordinal);
+        JsonElement[] items = [.. JsonElement.Parse(run.Out).EnumerateArray()];
+        Assert.All(items, static item => Assert.False(item.GetProperty("noBlobFound").GetBoolean()));
+        Assert.Equal([true, false, false, true], items.Select(static item => item.TryGetProperty("inDoubt", out _)));
     }
 
     private async Task<string[]> StoreAsync(string wallet, int count, string field)
