@@ -6,6 +6,7 @@ using Walrus.Core.Identifiers;
 using Walrus.Ledger.Accounts;
 using Walrus.Ledger.Founding;
 using Walrus.Ledger.Networks;
+using Walrus.Ledger.Releases;
 using Walrus.Storage.Journals;
 using Walrus.Storage.Postgres.Journals;
 using Walrus.Support.Servers;
@@ -236,8 +237,13 @@ internal sealed class ServerCluster : IAsyncDisposable
                 Capacity = 1L << 40,
                 Gateways = _plan.Gateways,
                 Development = true,
+                WithoutNewRules = true,
             },
             new KeyRing(KeysFolder, seed: null));
+        // An earlier release would refuse the rules of this one.
+        genesis = Features.NewRulesFor(ordersByCommittee: false, isProduction: false)
+            .Where(feature => _plan.Server == ClusterPlan.PresentServer || Release.Introducing(feature) < Release.Current)
+            .Aggregate(genesis, GenesisMarks.With);
         await File.WriteAllBytesAsync(GenesisFile, BcsFormat.ToBytes(genesis));
         if (_plan.Blocks == 0)
             return;
