@@ -25,10 +25,21 @@ internal sealed partial class DiskSimulation
         _site.Power.SpinDown(disk, isBrief ? SpinUp : Timeout.InfiniteTimeSpan);
         await (isSnapshot ? _users.TakeSnapshotAsync() : _users.PutLargeAsync());
 
-        // An upload goes on without a disk that does not respond. As after any failure, the status may take a while to say so.
         if (!isSnapshot && !isBrief)
-            await _auditor.CheckTruthAsync(unreadable: [disk]);
+            await CheckTruthWithoutAsync(disk);
         await CutPowerAsync(await _site.GetStatusAsync(), spared: disk);
+    }
+
+    /// <summary>An upload goes on without a disk that does not respond. The status may take a while to report that disk.</summary>
+    private Task CheckTruthWithoutAsync(SimulatedDisk slow)
+    {
+        if (_site.Power.IsSpinningUp)
+            return _auditor.CheckTruthAsync(unreadable: [slow]);
+
+        // A node with several disks writes each blob to only one of them.
+        _story.Tell("which did not reach it");
+        _site.Power.Wake();
+        return _auditor.CheckTruthAsync();
     }
 
     /// <summary>The marks follow once a second, so the power may fail before, during or after the one that frees some segments.</summary>

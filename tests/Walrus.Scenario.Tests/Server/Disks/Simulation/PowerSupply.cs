@@ -37,6 +37,9 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
     /// <summary>Makes the disk's next write of slivers take this long. Its other changes then wait too.</summary>
     public void SpinDown(SimulatedDisk disk, TimeSpan spinUp) => _sleeping = new SleepingDisk(disk.Folder, spinUp);
 
+    /// <summary>Whether a write has reached the disk that was spun down. Until then, that disk works.</summary>
+    public bool IsSpinningUp => _sleeping is { IsSpinningUp: true };
+
     /// <summary>Fails every change from now on, including those that wait for a disk.</summary>
     public void Cut()
     {
@@ -127,6 +130,8 @@ internal sealed class PowerSupply(SimulatedDisks disks) : IDiskHardware
     {
         private readonly TaskCompletionSource _awake = new();
         private volatile bool _isSpinningUp;
+
+        public bool IsSpinningUp => _isSpinningUp;
 
         public void Wake() => _awake.TrySetResult();
 
