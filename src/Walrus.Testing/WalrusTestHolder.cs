@@ -20,7 +20,7 @@ public sealed class WalrusTestHolder
     public ulong Balance => _network.Ledger.Read(machine => machine.FindAccount(Address)?.Balance ?? 0);
 
     /// <summary>Runs the commands in one transaction.</summary>
-    public Task<TransactionEffects> SubmitAsync(params IEnumerable<Command> commands)
+    internal Task<TransactionEffects> SubmitAsync(params IEnumerable<Command> commands)
     {
         TransactionBuilder builder = new();
         foreach (Command command in commands)

@@ -123,7 +123,7 @@ public sealed class WalrusTestNode
     public Task RetireAsync() => SubmitAsync(new RetireNode(Id));
 
     /// <summary>Runs a command as the node's operator.</summary>
-    public Task<TransactionEffects> SubmitAsync(Command command) =>
+    internal Task<TransactionEffects> SubmitAsync(Command command) =>
         _network.SubmitterOf(_network.Keys.Account(Name)).SubmitAsync(new TransactionBuilder().Add(command));
 
     /// <summary>Returns the node's name.</summary>

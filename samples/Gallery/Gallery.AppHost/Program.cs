@@ -1,6 +1,6 @@
 var builder = DistributedApplication.CreateBuilder(args);
 
-// Small files normally wait a minute to be packed together. Here they go to the storage nodes at once.
+// Small files normally wait up to five minutes to be packed together. Here they go to the storage nodes at once.
 var storage = builder.AddWalrus("storage").WithEnvironment("Walrus__S3Inline", "0");
 var photos = storage.AddBucket("photos");
 var token = builder.AddParameter("event-token", new GenerateParameterDefault { Special = false }, secret: true);

@@ -236,7 +236,8 @@ internal static class OptionTable
         "jwt-expiring-sec", Number(0, int.MaxValue), 0,
         "stores need a token that expires this many seconds after it was issued; 0: any time").AsGuard();
     public static readonly TypedOption<bool> JwtVerifyUpload = Add(
-        "jwt-verify-upload", Flag, false, "stores need a token even without a key, because a proxy checks its signature").AsGuard();
+        "jwt-verify-upload", Flag, false,
+        "stores need a token even without a key, because a proxy checks its signature; production also needs --open-gateway").AsGuard();
 
     // The dashboard
 
