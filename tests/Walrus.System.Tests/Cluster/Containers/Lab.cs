@@ -15,6 +15,14 @@ public sealed class Lab : IAsyncLifetime
 {
     public const string Registry = "localhost:5000";
 
+    // The lab cannot download packages. The image of release 1.5 is not precompiled.
+    private const string RestoreImage = """
+        dotnet restore src/Walrus.Server
+        dotnet restore src/Walrus.Cli
+        precompile=src/Walrus.Server/Image/Precompile.proj
+        [ ! -e $precompile ] || dotnet restore $precompile --use-current-runtime
+        """;
+
     private readonly TemporaryFolder _folder = new();
     private readonly List<Process> _started = [];
     private readonly Dictionary<string, Task<string>> _images = [];
@@ -60,11 +68,7 @@ public sealed class Lab : IAsyncLifetime
     /// <summary>Builds this clone's image once, with the manual's command, and returns its name in the Docker engine.</summary>
     public Task<string> LoadImageAsync() => Once("clone", async () =>
     {
-        await RunOutsideAsync("""
-            dotnet build AppHost
-            dotnet restore src/Walrus.Cli
-            dotnet restore src/Walrus.Server/Image/Precompile.proj --use-current-runtime
-            """);
+        await RunOutsideAsync($"{RestoreImage}; dotnet build AppHost");
         await RunAsync("dotnet publish src/Walrus.Server -t:PublishContainer");
         return $"walrus-server:{typeof(Hosting.WalrusServer).Assembly.GetName().Version!.ToString(3)}";
     });
@@ -74,7 +78,7 @@ public sealed class Lab : IAsyncLifetime
     {
         await ReleasedServer.BuildCommandAsync(commit);
         string source = ReleasedServer.SourceOf(commit), tag = $"released-{commit}";
-        await RunOutsideAsync($"cd {source}; dotnet restore src/Walrus.Server; dotnet restore src/Walrus.Cli");
+        await RunOutsideAsync($"cd {source}; {RestoreImage}");
         // As variables, these properties also reach the separate build of the command, which must run on the lab's newer runtime.
         await RunAsync($"""
             cd {source}
