@@ -157,7 +157,7 @@ internal static class WalrusHostingExtensions
         builder.Services.AddHostedService<NodeGauges>();
         if (nodes.Count > 0)
             builder.Services.AddJob<RepairDeclarer>().AddSingleton<IOutlookSource, RepairOutlook>();
-        builder.Services.AddSingleton<NodeControls>();
+        builder.Services.AddSingleton<NodeControls>().AddSingleton<RestartedNodes>();
         builder.Services.AddSingleton<INodeControls>(static services => services.GetRequiredService<NodeControls>());
         builder.Services.AddSingleton<INodeAdministration>(static services => services.GetRequiredService<NodeControls>());
         ScrubPlan scrub = settings.Scrub ?? ScrubPlan.OnRequest;

@@ -15,8 +15,8 @@ namespace Walrus.Hosting.Nodes;
 /// process that joined later, unless they have left together with their disks.
 /// </summary>
 internal sealed class NodeControls(
-    LedgerFounding founding, LocalNodes local, CommitteeDirectory committees, IGrainFactory grains, NodeNotes? notes = null)
-    : INodeControls, INodeAdministration
+    LedgerFounding founding, LocalNodes local, CommitteeDirectory committees, IGrainFactory grains, RestartedNodes restarted,
+    NodeNotes? notes = null) : INodeControls, INodeAdministration
 {
     // A node of this process may have moved since the genesis.
     private readonly SortedDictionary<int, (string Name, Uri Url)> _nodes = new(local.All
@@ -32,8 +32,13 @@ internal sealed class NodeControls(
     public Task<bool> StopAsync(int index, CancellationToken cancellationToken) =>
         ControlAsync(index, static node => node.StopAsync(), cancellationToken);
 
-    public Task<bool> StartAsync(int index, CancellationToken cancellationToken) =>
-        ControlAsync(index, static node => node.StartAsync(), cancellationToken);
+    public async Task<bool> StartAsync(int index, CancellationToken cancellationToken)
+    {
+        if (!await ControlAsync(index, static node => node.StartAsync(), cancellationToken))
+            return false;
+        restarted.Add(_nodes[index].Name);
+        return true;
+    }
 
     public Task<bool> InjectAsync(int index, NodeFault fault, CancellationToken cancellationToken) =>
         ControlAsync(index, node => node.InjectAsync(fault.Name, fault.Rate, fault.Seed), cancellationToken);

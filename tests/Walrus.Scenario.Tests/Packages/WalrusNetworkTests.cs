@@ -40,6 +40,19 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_node_that_missed_blobs_passes_the_challenge_right_after_its_restart()
+    {
+        await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4 });
+        await network.Nodes[1].StopAsync();
+        await StoreAsync(network, 1);
+        await network.Nodes[1].StartAsync();
+
+        await network.Clock.AdvanceEpochsAsync(1);
+
+        Assert.Empty((await network.GetChallengeAsync()).Failed);
+    }
+
+    [Fact]
     public async Task Injected_faults_depend_on_the_seed_and_a_blob_survives_three_faults()
     {
         string[] plans = await Task.WhenAll(new ulong[] { 7, 7, 8 }.Select(async seed =>
