@@ -102,7 +102,9 @@ public sealed class ChartOperationTests(Lab lab, LabKubernetes cluster) : IClass
     private async Task InstallRelease16Async()
     {
         string released = await lab.LoadReleaseAsync(ReleasedServer.Release16), current = await lab.LoadImageAsync();
-        string install = LabKubernetes.Commands(Page, "Install the chart").TrimEnd();
+        // That chart does not know the option, and has a single database by default.
+        string install = LabKubernetes.Commands(Page, "Install the chart").TrimEnd()
+            .Replace("--set database.acceptSingle=true", "", StringComparison.Ordinal);
         await File.WriteAllTextAsync(Path.Combine(lab.Folder, "values.yaml"), Values);
         await lab.RunAsync($"""
             for image in {released} {current}; do docker tag $image {Lab.Registry}/$image; docker push --quiet {Lab.Registry}/$image; done
