@@ -40,15 +40,17 @@ public sealed class WalrusNetworkTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_node_that_missed_blobs_passes_the_challenge_right_after_its_restart()
+    public async Task The_clock_moves_only_after_a_restarted_node_has_recovered_what_it_missed()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Shards = 4 });
         await network.Nodes[1].StopAsync();
         await StoreAsync(network, 1);
         await network.Nodes[1].StartAsync();
 
-        await network.Clock.AdvanceEpochsAsync(1);
+        await network.Clock.AdvanceAsync(TimeSpan.FromSeconds(1));
 
+        Assert.Equal(0, (await network.Nodes[1].ReportAsync()).Backlog);
+        await network.Clock.AdvanceEpochsAsync(1);
         Assert.Empty((await network.GetChallengeAsync()).Failed);
     }
 
