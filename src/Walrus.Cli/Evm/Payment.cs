@@ -56,8 +56,13 @@ internal sealed class Payment
     /// <summary>Pins the escrow and pays it. The caller has checked its contracts.</summary>
     public async Task<Receipt> SendAsync(EvmSession session, ParseResult parsed, EscrowContract escrow, Money price, ContractCall call)
     {
+        bool asks = !parsed.Has(_yes);
         if (parsed.GetValue(_limit) is { } limit)
             RequireWithin(price, limit);
+        else if (asks && session.Console.ReadAnswer is null)
+            throw new CommandFailedException(
+                $"The price is {price}, and there is no terminal to confirm it.",
+                "Nothing was spent. Set a limit with --max-amount, or accept any price with --yes.");
         EscrowPins pins = await EscrowPins.OpenAsync(session);
         bool isNamed = parsed.GetValue<string>(EvmOptions.EscrowName) is not null;
         if (!isNamed && !pins.Contains(escrow.Address))
@@ -66,7 +71,7 @@ internal sealed class Payment
                 $"Warning: trusting the gateway's escrow {escrow.Address}, which this payment pins. Use --escrow to name one yourself.");
         }
 
-        if (!parsed.Has(_yes) && session.Console.ReadAnswer is not null && !session.Console.Ask($"Pay {price}?"))
+        if (asks && session.Console.ReadAnswer is not null && !session.Console.Ask($"Pay {price}?"))
             throw new CommandFailedException("Cancelled.", "Nothing was spent.");
         pins.Replace(escrow.Address, isNamed);
         if (!price.Token.IsZero)

@@ -104,9 +104,8 @@ public sealed class CommandTests
 
         string[] Pins() => Directory.GetFiles(data, "*", SearchOption.AllDirectories);
 
-        async Task<string> RunAsync(params string[] command) => (await HostedCommand.RunWithDataAsync(
-            data, ["evm", .. command, "--chain", $"{rig.Anvil.Url}", "--url", $"{rig.Http.BaseAddress}", "--key", rig.PathOf("user.key")]))
-            .Error;
+        async Task<string> RunAsync(params string[] command) =>
+            (await HostedCommand.RunWithDataAsync(data, ["evm", .. command, .. EvmCommands.ConsentTo(command[0]), .. rig.Options])).Error;
     }
 
     [Fact]

@@ -15,6 +15,9 @@ internal static class EvmCommands
     public static BigInteger Number(this JsonElement result, string name) =>
         BigInteger.Parse(result.Text(name), CultureInfo.InvariantCulture);
 
+    /// <summary>Returns the option with which a command that pays accepts any price.</summary>
+    public static string[] ConsentTo(string command) => command is "order" or "endow" or "raise-rate" ? ["--yes"] : [];
+
     public static string WriteFile(this KeeperRig rig)
     {
         File.WriteAllBytes(rig.PathOf("blob"), Blob);

@@ -128,10 +128,14 @@ internal sealed class KeeperRig : IAsyncDisposable
     public Task UntilReadyAsync() =>
         Until("the keeper quotes", async () => (await Http.GetAsync("/v1/evm/quote?sizes=1")).IsSuccessStatusCode, Describe);
 
+    /// <summary>The options with which the user signs on this chain.</summary>
+    public string[] Options => ["--chain", $"{Anvil.Url}", "--url", $"{Http.BaseAddress}", "--key", PathOf("user.key")];
+
     public Task<CommandRun> TryAsync(string command, params string[] more) => HostedCommand.RunAsync(
     [
         "evm", command, "--chain", $"{Anvil.Url}", "--url", $"{Http.BaseAddress}", "--json",
-        .. command == "status" ? [] : (string[])["--key", PathOf("user.key")], .. more,
+        .. command == "status" ? [] : (string[])["--key", PathOf("user.key")],
+        .. EvmCommands.ConsentTo(command), .. more,
     ]);
 
     public async Task<JsonElement> RunAsync(string command, params string[] more)

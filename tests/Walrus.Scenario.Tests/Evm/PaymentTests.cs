@@ -56,6 +56,11 @@ public sealed class PaymentTests
         await rig.RefusesAsync("--for 16d", "endow", file, "--for", "3d");
         await rig.RunAsync("endow", file, "--for", "16d", "--genesis", genesis, "--max-amount", "100ETH");
 
+        ulong sent = await rig.CountUserTransactionsAsync();
+        CommandRun unlimited = await HostedCommand.RunAsync(["evm", "order", file, .. rig.Options]);
+        Assert.Contains("Set a limit with --max-amount", unlimited.Error, StringComparison.Ordinal);
+        Assert.Equal((1, sent), (unlimited.ExitCode, await rig.CountUserTransactionsAsync()));
+
         await BothRefuseAsync("at most 4000 blobs", many);
         await BothRefuseAsync("above --max-amount", file, "--max-amount", "1");
         await BothRefuseAsync("keeper uses the escrow", file, "--escrow", unserved);
@@ -103,7 +108,7 @@ public sealed class PaymentTests
             CommandRun run = await HostedCommand.RunAsync(
             [
                 "evm", .. command, "--chain", $"http://127.0.0.1:{proxy.Port}", "--url", $"{rig.Http.BaseAddress}",
-                "--key", rig.PathOf("user.key"),
+                "--key", rig.PathOf("user.key"), "--max-amount", "100ETH",
             ]);
             Assert.True(run.ExitCode == 0, run.Error);
             Assert.DoesNotContain("eth_call", failing);

@@ -32,9 +32,9 @@ public sealed class OldKeeperTests
         Assert.Equal("ordered and endowed", await ReadAsync(order));
 
         string[] client = ClientOptions(network, chain, server.Gateway);
-        await HostedCommand.OutputAsync(["evm", "endow", "--endowment", "1", "--for", "10y", .. client]);
+        await HostedCommand.OutputAsync(["evm", "endow", "--endowment", "1", "--for", "10y", "--yes", .. client]);
         await File.WriteAllTextAsync(In(network, Ordered), "ordered later");
-        string later = await HostedCommand.OutputAsync(["evm", "order", In(network, Ordered), .. client]);
+        string later = await HostedCommand.OutputAsync(["evm", "order", In(network, Ordered), "--yes", .. client]);
         Assert.Equal("ordered later", await ReadAsync(JsonElement.Parse(later)));
         await server.StopAsync();
 
@@ -55,9 +55,9 @@ public sealed class OldKeeperTests
         await UntilServedAsync(server.Gateway, "/v1/ledger/checkpoint");
         await release.RunAsync(["evm", "deploy", "--trusting-period", "100y", .. client]);
         await UntilServedAsync(server.Gateway, "/v1/evm/quote?sizes=1");
-        string order = await release.RunAsync(["evm", "order", In(network, Ordered), .. client]);
+        string order = await release.RunAsync(["evm", "order", In(network, Ordered), "--yes", .. client]);
         await File.WriteAllTextAsync(In(network, OrderFile), order);
-        await release.RunAsync(["evm", "endow", In(network, Ordered), "--for", "100y", .. client]);
+        await release.RunAsync(["evm", "endow", In(network, Ordered), "--for", "100y", "--yes", .. client]);
         string books = Assert.Single(Directory.GetDirectories(Path.Combine(network.Data, "keeper")));
         await Until("the keeper has noted the endowment", () => Directory.Exists(Path.Combine(books, "endowments")));
         Assert.Equal(0, await server.TerminateAsync());
