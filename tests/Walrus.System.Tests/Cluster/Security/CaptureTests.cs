@@ -49,7 +49,7 @@ public sealed class CaptureTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Traffic_of_an_unencrypted_cluster_contains_sensitive_plaintext()
+    public async Task Traffic_of_a_cluster_without_certificates_shows_the_data_but_no_call_between_the_silos()
     {
         await using HostCluster cluster = await HostCluster.CreateAsync(new HostPlan());
 
@@ -61,10 +61,10 @@ public sealed class CaptureTests(ITestOutputHelper output)
 
         HashSet<string> expected =
         [
-            "blob bytes at node-0", "blob id at node-1", "actor call at node-0", "object name at database",
-            "file bytes at gateway-0", "access key at gateway-1",
+            "blob bytes at node-0", "blob id at node-1", "object name at database", "file bytes at gateway-0", "access key at gateway-1",
         ];
         Assert.Superset(expected, found.ToHashSet());
+        Assert.DoesNotContain(found, static finding => finding.StartsWith("actor call", StringComparison.Ordinal));
     }
 
     /// <summary>Captures the traffic, and returns each kind of sensitive data that was found, with the host where it was seen.</summary>
