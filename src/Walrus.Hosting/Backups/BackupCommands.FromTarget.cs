@@ -39,8 +39,10 @@ internal sealed partial class BackupCommands
 
         if (!Has(_from))
             return Has(_keyFile) || Has(_backup) ? $"{BackupKey.Option} and --backup need --from." : null;
-        if (result.GetResult(_file) is { Tokens.Count: > 0 } || Has(_fromDisks) || Has(_only) || Has(_withoutPacked))
-            return "--from restores everything from one target. Leave out FILE, --from-disks, --only and --without-packed.";
+        if (result.GetResult(_file) is { Tokens.Count: > 0 })
+            return "Name either FILE or --from, not both.";
+        if (!result.GetValue(_fromDisks) && (Has(_only) || Has(_withoutPacked)))
+            return "--from restores everything from one target. Leave out --only and --without-packed.";
         return Has(_keyFile) ? null : $"Name the backups' key with {BackupKey.Option}.";
     }
 
@@ -49,7 +51,7 @@ internal sealed partial class BackupCommands
         CancellationToken cancellationToken)
     {
         BackupKey key = BackupKey.Read(parsed.GetRequiredValue(_keyFile));
-        RefillSource source = new(parsed.GetRequiredValue(_from), Path.GetFullPath(parsed.GetRequiredValue(_keyFile)));
+        RefillSource source = SourceOf(parsed);
         using BackupTarget target = await source.OpenAsync(key, configuration, cancellationToken);
         source = source with { Target = target.Store.Place };
         (TargetRestore restore, bool hasRun) = await WithProgressAsync(async progress =>
@@ -73,6 +75,19 @@ internal sealed partial class BackupCommands
         });
         return hasRun ? await ReportTargetAsync(restore, parsed, RepeatOptions(given)) : await ReportUnchangedAsync(parsed);
     }
+
+    /// <summary>Fetches only a backup's archive, from which <c>--from-disks</c> takes the keys.</summary>
+    private async Task<BackupArchive> FetchArchiveAsync(
+        ServerOptions options, IConfiguration configuration, ParseResult parsed, ProgressLog progress, CancellationToken cancellationToken)
+    {
+        BackupKey key = BackupKey.Read(parsed.GetRequiredValue(_keyFile));
+        using BackupTarget target = await SourceOf(parsed).OpenAsync(key, configuration, cancellationToken);
+        ChosenBackup chosen = await ChosenBackup.FindAsync(target, parsed.GetValue(_backup), cancellationToken);
+        return await chosen.OpenArchiveAsync(options.DataFolder, progress, cancellationToken);
+    }
+
+    private RefillSource SourceOf(ParseResult parsed) =>
+        new(parsed.GetRequiredValue(_from), Path.GetFullPath(parsed.GetRequiredValue(_keyFile)));
 
     private static string DescribeEarlierRun(RefillState state) => state switch
     {

@@ -33,7 +33,7 @@ internal sealed partial class BackupCommands(TextWriter output, TextWriter error
     private readonly Option<bool> _replace = new("--replace") { Description = "Move an existing ledger, names or different keys aside." };
     private readonly Option<bool> _fromDisks = new("--from-disks")
     {
-        Description = "Rebuild the data folder from the server's --disks. FILE is then optional, and gives only the keys.",
+        Description = "Rebuild the data folder from the server's --disks. FILE or --from then gives only the keys.",
     };
 
     private readonly Option<bool> _discardNewer =
@@ -82,7 +82,7 @@ internal sealed partial class BackupCommands(TextWriter output, TextWriter error
             IConfiguration configuration = configure().AddInMemoryCollection(server.Given(parsed)).Build();
             ServerOptions options = ServedBackups.ReadOptions(configuration);
             await EntraSignIn.ApplyAsync(options.AzureSettings, cancellationToken);
-            if (!isBackup && parsed.GetValue(_from) is not null)
+            if (!isBackup && parsed.GetValue(_from) is not null && !parsed.GetValue(_fromDisks))
                 return await RestoreFromTargetAsync(options, configuration, parsed, server.GivenByName(parsed), cancellationToken);
             return isBackup
                 ? await BackUpAsync(options, parsed, cancellationToken)
@@ -216,7 +216,9 @@ internal sealed partial class BackupCommands(TextWriter output, TextWriter error
         string? grown = null;
         RestoreResult? result = await WithProgressAsync(async progress =>
         {
-            using BackupArchive? archive = await OpenArchiveAsync(parsed.GetValue(_file), progress, cancellationToken);
+            using BackupArchive? archive = parsed.GetValue(_from) is null
+                ? await OpenArchiveAsync(parsed.GetValue(_file), progress, cancellationToken)
+                : await FetchArchiveAsync(options, configuration, parsed, progress, cancellationToken);
             options = await ServedBackups.ChooseTargetAsync(options, configuration, archive);
             if (fromDisks && configuration[OptionTable.Disks.Option.Key] is null)
                 options = await ServedBackups.UseCurrentDisksAsync(options);

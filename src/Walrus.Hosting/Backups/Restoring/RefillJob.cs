@@ -11,6 +11,7 @@ using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Placement;
 using Walrus.Runtime.Replication.Replica;
+using Walrus.S3.Maintenance;
 
 namespace Walrus.Hosting.Backups.Restoring;
 
@@ -22,7 +23,8 @@ namespace Walrus.Hosting.Backups.Restoring;
 /// <param name="key">The key that the command has read, whose file may be a pipe. Without it, the job reads that file.</param>
 internal sealed class RefillJob(
     LedgerStore store, DataFolder data, RefillSource source, BlobRefiller refiller, LedgerReplica replica, CommitteeDirectory committees,
-    ClusterNodes cluster, IConfiguration configuration, NetworkClock clock, BackupKey? key = null) : IJob
+    ClusterNodes cluster, IConfiguration configuration, NetworkClock clock, BackupMonitor? backups = null, BackupKey? key = null)
+    : IJob
 {
     private const int BlobsAtOnce = 16;
 
@@ -75,7 +77,11 @@ internal sealed class RefillJob(
 
         using BackupTarget target = await OpenTargetAsync(state.Network, cancellationToken);
         if (!state.IsFinished)
+        {
             state = await WalkAsync(target, state, cancellationToken);
+            await RecallBackupsAsync(target, cancellationToken);
+        }
+
         List<BlobId> missing = await TryAgainAsync(target, state.Lost, cancellationToken);
         HashSet<BlobId> deleted = await SelectDeletedAsync(target, state, missing, cancellationToken);
         state = state with { Lost = [.. missing.Except(deleted)], Deleted = [.. state.Deleted, .. deleted], IsFinished = true };
@@ -149,6 +155,18 @@ internal sealed class RefillJob(
         if (clock.Underlying.GetElapsedTime(_savedAt) >= SavePeriod)
             await SaveAsync(state, cancellationToken);
         return state;
+    }
+
+    /// <summary>
+    /// Makes the successor of a server expect backups in the same rhythm, so that it reports a schedule that was not set up again.
+    /// </summary>
+    private async Task RecallBackupsAsync(BackupTarget target, CancellationToken cancellationToken)
+    {
+        if (backups is null || await store.FindNoteAsync(cancellationToken) is not { ReplacesOriginal: true })
+            return;
+        List<StoredBackup> earlier = await target.ReadIntactBackupsAsync(cancellationToken);
+        foreach (StoredBackup backup in earlier.Where(static backup => backup is { IsComplete: true, MayBeDrill: false }))
+            await backups.RecordAsync(backup.Taken, cancellationToken);
     }
 
     private async Task<List<BlobId>> TryAgainAsync(BackupTarget target, IEnumerable<BlobId> lost, CancellationToken cancellationToken)

@@ -12,7 +12,7 @@ internal static class RivalBackups
     /// <summary>Throws if the operator has to say which server's backup to restore.</summary>
     public static async Task RequireNoneAsync(BackupTarget target, StoredBackup newest, CancellationToken cancellationToken)
     {
-        List<StoredBackup> backups = await ReadIntactAsync(target, cancellationToken);
+        List<StoredBackup> backups = await target.ReadIntactBackupsAsync(cancellationToken);
         IEnumerable<StoredBackup> rivals = newest.MayBeDrill
             ? backups
             : backups.SkipWhile(backup => backup.Restored != newest.Restored).Where(static backup => !backup.MayBeDrill);
@@ -29,23 +29,5 @@ internal static class RivalBackups
         string server = backup.Restored is { } date ? $"a server that was restored at {HumanText.Time(date)}" : "the original server";
         string doubt = backup.MayBeDrill ? ", and may be a drill" : "";
         return $"Backup {backup.Number} of {HumanText.Time(backup.Taken)} is from {server}{doubt}.";
-    }
-
-    private static async Task<List<StoredBackup>> ReadIntactAsync(BackupTarget target, CancellationToken cancellationToken)
-    {
-        List<StoredBackup> backups = [];
-        foreach (long number in await target.ListBackupsAsync(cancellationToken))
-        {
-            try
-            {
-                backups.Add(await target.ReadBackupAsync(number, cancellationToken));
-            }
-            catch (DamagedFileException)
-            {
-                // A damaged backup is no alternative, and must not stand in the way of an intact one.
-            }
-        }
-
-        return backups;
     }
 }

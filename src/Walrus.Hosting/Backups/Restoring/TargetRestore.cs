@@ -35,18 +35,16 @@ internal sealed class TargetRestore(RestoreRequest request, IConfiguration confi
         if (await FindEarlierRunAsync(cancellationToken) is { } earlier)
             return earlier;
 
-        StoredBackup backup = await ChooseBackupAsync(cancellationToken);
-        Progress.Report($"Reading the archive of backup {backup.Number}", cancellationToken);
-        target.ScratchFolder = FindExistingFolder(Options.DataFolder!);
-        using BackupArchive archive = await ReadAsync(backup.Number, target.OpenArchiveAsync, cancellationToken);
+        ChosenBackup chosen = await ChosenBackup.FindAsync(target, number, cancellationToken);
+        StoredBackup backup = chosen.Backup;
+        if (!backup.IsComplete)
+            Progress.Warn($"Backup {backup.Number} lacks {HumanText.Count(backup.Lost, "blob")} that its server could not read.");
+        using BackupArchive archive = await chosen.OpenArchiveAsync(Options.DataFolder, Progress, cancellationToken);
         await CompleteOptionsAsync(archive);
 
         // A cluster's database is known only now, if its secret has come from the archive.
         return await FindEarlierRunAsync(cancellationToken) ?? await RestoreArchiveAsync(backup, archive, cancellationToken);
     }
-
-    private static string FindExistingFolder(string path) =>
-        Directory.Exists(path) ? path : FindExistingFolder(Path.GetDirectoryName(path)!);
 
     /// <summary>The command runs the server, so it has the same rule as <c>walrus serve</c>.</summary>
     private void RequireOwnFolder()
@@ -70,35 +68,6 @@ internal sealed class TargetRestore(RestoreRequest request, IConfiguration confi
         bool isOutdated = number is null && state is { IsFinished: true, Lost.IsEmpty: true }
             && (await target.ListBackupsAsync(cancellationToken)).LastOrDefault() != state.Backup;
         return isOutdated ? null : state;
-    }
-
-    private async Task<StoredBackup> ChooseBackupAsync(CancellationToken cancellationToken)
-    {
-        List<long> numbers = await target.ListBackupsAsync(cancellationToken);
-        if (numbers is [])
-            throw Restore.Refuse($"No backup in {target.Store.Place} has finished.");
-        if (number is { } named && !numbers.Contains(named))
-            throw Restore.Refuse($"There is no backup {named} in {target.Store.Place}. `walrus backup list` shows the others.");
-
-        StoredBackup backup = await ReadAsync(number ?? numbers[^1], target.ReadBackupAsync, cancellationToken);
-        if (number is null)
-            await RivalBackups.RequireNoneAsync(target, backup, cancellationToken);
-        if (!backup.IsComplete)
-            Progress.Warn($"Backup {backup.Number} lacks {HumanText.Count(backup.Lost, "blob")} that its server could not read.");
-        return backup;
-    }
-
-    /// <summary>Never falls back to an older backup, because the operator must know that newer changes are given up.</summary>
-    private static async Task<T> ReadAsync<T>(long backup, Func<long, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await read(backup, cancellationToken);
-        }
-        catch (DamagedFileException exception)
-        {
-            throw Restore.Refuse($"Backup {backup} cannot be restored. {exception.Message} Name an earlier one with --backup.");
-        }
     }
 
     private async Task CompleteOptionsAsync(BackupArchive archive)

@@ -136,6 +136,25 @@ internal sealed class BackupTarget : IDisposable
         return await BackupArchive.OpenAsync(archive.Stream, name, cancellationToken);
     }
 
+    /// <summary>Reads the finished backups, the oldest first, and leaves out the damaged ones.</summary>
+    public async Task<List<StoredBackup>> ReadIntactBackupsAsync(CancellationToken cancellationToken)
+    {
+        List<StoredBackup> backups = [];
+        foreach (long number in await ListBackupsAsync(cancellationToken))
+        {
+            try
+            {
+                backups.Add(await ReadBackupAsync(number, cancellationToken));
+            }
+            catch (DamagedFileException)
+            {
+                // A damaged backup must not stand in the way of the intact ones. `walrus backup verify` names it.
+            }
+        }
+
+        return backups;
+    }
+
     /// <summary>Reads the list of a backup, in the order of the blobs' ids. It includes the absent ones.</summary>
     public IAsyncEnumerable<ListedBlob> ReadListAsync(long number, CancellationToken cancellationToken) =>
         ReadEntriesAsync(TargetNames.Of(TargetNames.Lists, number), cancellationToken);

@@ -9,6 +9,7 @@ using Walrus.Network.Support.Server;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Operations.Health;
 using Walrus.Runtime.Operations.Time;
+using Walrus.S3.Maintenance;
 using Walrus.Scenario.Tests.Server.Disks;
 using Walrus.Scenario.Tests.Server.Recovery;
 
@@ -138,6 +139,8 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
         await using BlankMachine machine = new(lost, disks: 4), repaired = new(lost, disks: 2);
         await machine.Commands.RestoreAsync([.. machine.Options, "--take-over"]);
         await machine.Site.RestartAsync();
+        BackupMonitor backups = machine.Site.Server.Services.GetRequiredService<BackupMonitor>();
+        await Until("the server knows the backup of its predecessor", () => backups.Age is not null);
         Assert.Equal(0, (await machine.Commands.TryBackUpAsync(machine.Options)).ExitCode);
         await machine.Site.StopAsync();
         foreach (SimulatedDisk disk in machine.Site.Disks.All)
@@ -155,6 +158,24 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
     }
 
     [Fact]
+    public async Task A_target_gives_its_keys_to_a_recovery_from_the_disks_which_keeps_the_later_objects()
+    {
+        await using BlankMachine machine = new(lost, disks: 4);
+        machine.Site.Options["keys-on-disks"] = "false";
+        await machine.Commands.RestoreAsync([.. machine.Options, "--take-over"]);
+        await machine.Site.RestartAsync();
+        await machine.Site.Root.SendAsync(HttpMethod.Put, "/in-full/later", [.. "after the backup"u8]);
+        await machine.Site.StopAsync();
+        Directory.Delete(machine.Site.Folder.Root, recursive: true);
+
+        await machine.Commands.RestoreAsync([.. machine.Options, "--from-disks"]);
+
+        await machine.Site.RestartAsync();
+        await lost.VerifyAsync(machine.Gateway, machine.Site.Root);
+        Assert.Equal("after the backup", await machine.Site.Root.SendAsync(HttpMethod.Get, "/in-full/later"));
+    }
+
+    [Fact]
     public async Task Mistakes_are_refused_before_anything_is_written()
     {
         await using BlankMachine machine = new(lost, disks: 2);
@@ -167,7 +188,7 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
         (await commands.TryRestoreAsync(machine.OptionsWithoutDisks)).WasRefused("Name the new disks with --disks");
         (await commands.TryRestoreAsync([.. machine.OptionsWithoutDisks, "--disks", machine.Site.PathOf("typo")])).WasRefused("not exist");
         (await commands.TryRestoreAsync([.. machine.Options, "--backup", "7"])).WasRefused("There is no backup 7");
-        (await commands.TryRestoreAsync([.. machine.Options, "--only", "names"])).WasRefused("Leave out FILE", exitCode: 2);
+        (await commands.TryRestoreAsync([.. machine.Options, "--only", "names"])).WasRefused("Leave out --only", exitCode: 2);
         Assert.Contains("goes back to backup 1 of", (await commands.RestoreAsync([.. machine.Options, "--dry-run"])).Error);
         await File.WriteAllTextAsync(Path.Combine(machine.Target, TargetNames.Of(TargetNames.Archives, 1)), "damaged");
         (await commands.TryRestoreAsync(machine.Options)).WasRefused("Name an earlier one with --backup");
