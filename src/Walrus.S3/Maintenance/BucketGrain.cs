@@ -31,13 +31,14 @@ internal interface IBucketGrain : IGrainWithIntegerKey
 [PreferLocalPlacement]
 [WalrusGrain("bucket")]
 internal sealed class BucketGrain(
-    BucketTasks bucketTasks, SharedTasks sharedTasks, CatalogFence fence, S3Health health, S3Metrics metrics, LedgerReplica replica,
-    NetworkClock clock, Traffic traffic, RestoreHold restore, IHostApplicationLifetime lifetime) : Grain, IBucketGrain
+    BucketTasks bucketTasks, SharedTasks sharedTasks, CatalogDatabase catalog, CatalogFence fence, S3Health health, S3Metrics metrics,
+    LedgerReplica replica, NetworkClock clock, Traffic traffic, RestoreHold restore, IHostApplicationLifetime lifetime)
+    : Grain, IBucketGrain
 {
     // A failover of the database takes less time than this.
     private static readonly TimeSpan OutageGrace = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<string, (int Count, DateTimeOffset Since, DateTimeOffset RetryAt, string? Cause)> _failures = [];
+    private readonly Dictionary<string, Failure> _failures = [];
     private readonly MovePacer _pacer = new(traffic, clock);
 
     private long Bucket => this.GetPrimaryKeyLong();
@@ -69,13 +70,13 @@ internal sealed class BucketGrain(
     private async Task<int> RunAsync(MaintenanceTask work)
     {
         string task = work.Name;
-        (int failures, DateTimeOffset since, DateTimeOffset retryAt, string? cause) = _failures.GetValueOrDefault(task);
-        if (clock.GetUtcNow() < retryAt)
+        if (_failures.GetValueOrDefault(task) is { } earlier && clock.GetUtcNow() < earlier.RetryAt)
         {
-            health.RecordTask(task, Bucket, cause);
+            health.RecordTask(task, Bucket, earlier.Cause);
             return 0;
         }
 
+        long databaseFailures = catalog.Failures;
         try
         {
             int items = await Task.Run(async () =>
@@ -93,15 +94,32 @@ internal sealed class BucketGrain(
             metrics.CountTask(task, "failed", 1);
             health.LogFailure(task, Bucket, ex);
 
-            // A failed node or database has its own alarm, and may be back long before the retry. A lock must not wait unnoticed.
-            since = failures == 0 ? clock.GetUtcNow() : since;
-            bool isBriefOutage = clock.GetUtcNow() - since < OutageGrace
-                && (ex is LedgerBehindException || replica.Trouble is not null || health.IsDatabaseFailing);
-            bool hasOwnAlarm = isBriefOutage || (failures == 0 && ex is S3Exception { LacksNodes: true });
-            cause = hasOwnAlarm && task != "lock" ? null : ex.Message;
-            health.RecordTask(task, Bucket, cause);
-            _failures[task] = (failures + 1, since, clock.GetUtcNow() + work.RetryPause * (1 << Math.Min(failures, 3)), cause);
+            // The count shows a failure of the database even if another request has succeeded since.
+            bool isOutage = catalog.Failures != databaseFailures || health.IsDatabaseFailing
+                || ex is LedgerBehindException || replica.Trouble is not null;
+            Failure failure = _failures[task] = Assess(work, ex, isOutage);
+            health.RecordTask(task, Bucket, failure.Cause);
             return 0;
         }
     }
+
+    /// <summary>Decides when a failed task runs again, and whether <c>/health</c> reports it until then.</summary>
+    private Failure Assess(MaintenanceTask work, Exception exception, bool isOutage)
+    {
+        DateTimeOffset now = clock.GetUtcNow();
+        Failure earlier = _failures.GetValueOrDefault(work.Name) ?? new Failure(Count: 0, Since: now, RetryAt: now, Cause: null);
+        bool isBriefOutage = isOutage && now - earlier.Since < OutageGrace;
+
+        // A failed node or database has its own alarm, and may be back long before the retry. A lock must not wait unnoticed.
+        bool hasOwnAlarm = isBriefOutage || (earlier.Count == 0 && exception is S3Exception { LacksNodes: true });
+        string? cause = hasOwnAlarm && work.Name != "lock" ? null : exception.Message;
+        if (isBriefOutage)
+            return earlier with { RetryAt = now, Cause = cause };
+        TimeSpan pause = work.RetryPause * (1 << Math.Min(earlier.Count, 3));
+        return earlier with { Count = earlier.Count + 1, RetryAt = now + pause, Cause = cause };
+    }
+
+    /// <summary>The failures of a task in a row. Those of a brief outage do not count, and the next round tries again.</summary>
+    /// <param name="Cause">What <c>/health</c> reports, or null.</param>
+    private sealed record Failure(int Count, DateTimeOffset Since, DateTimeOffset RetryAt, string? Cause);
 }

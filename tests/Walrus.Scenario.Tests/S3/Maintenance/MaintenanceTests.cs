@@ -177,6 +177,30 @@ public sealed class MaintenanceTests(Networks networks)
     }
 
     [Fact]
+    public async Task A_task_that_a_brief_outage_of_the_database_has_stopped_runs_in_the_next_round()
+    {
+        await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
+        TestBucket bucket = await TestBucket.CreateAsync(network);
+        CatalogDatabase catalog = bucket.Service<CatalogDatabase>();
+        await bucket.PutAsync("key", [1]);
+        await network.Clock.AdvanceAsync(TimeSpan.FromSeconds(290));
+        await RunAsync("""
+            CREATE TRIGGER outage BEFORE UPDATE OF last_id ON state WHEN EXISTS (SELECT 1 FROM blob WHERE bucket <> 0)
+            BEGIN SELECT RAISE(ABORT, 'The commit fails.'); END
+            """);
+
+        await network.Clock.AdvanceAsync(TimeSpan.FromSeconds(20));
+        Assert.NotEqual(0, catalog.Failures);
+        await RunAsync("DROP TRIGGER outage");
+        Assert.Empty(bucket.Problems());
+        await network.Clock.AdvanceAsync(TimeSpan.FromSeconds(20));
+
+        Assert.False((await bucket.LocateAsync("key")).IsWaiting);
+
+        Task RunAsync(string script) => catalog.WriteAsync(db => db.RunScriptAsync(script), CancellationToken.None);
+    }
+
+    [Fact]
     public async Task Catalog_is_reported_as_unsaved_when_the_first_snapshot_fails()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
