@@ -8,6 +8,7 @@ using Walrus.Core.Bcs;
 using Walrus.Gateway.Http;
 using Walrus.Ledger.Errors;
 using Walrus.Ledger.Transactions;
+using Walrus.Runtime.Accounts;
 using Walrus.Runtime.Contracts;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Replication.Ordering;
@@ -39,8 +40,8 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
             ?? throw Refusals.Ledger(
                 ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many transactions are pending; try again later");
         byte[] bytes = await TransactionBody.ReadAsync(http);
-        RequireTransaction(bytes);
-        SubmissionReply reply = await SendAsync(new LedgerSubmission(bytes), http.RequestAborted);
+        SubmissionReply reply = await UnknownSenders.RefuseAsync(replica, Parse(bytes), http.RequestAborted)
+            ?? await SendAsync(new LedgerSubmission(bytes), http.RequestAborted);
         if (reply.Refusal is { } refusal)
             throw Refused(refusal);
         await replica.WaitForPositionAsync(reply.Head, http.RequestAborted);
@@ -49,11 +50,11 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
     }
 
     /// <summary>Rejects a malformed transaction before it reaches the ledger.</summary>
-    private static void RequireTransaction(byte[] bytes)
+    private static SignedTransaction Parse(byte[] bytes)
     {
         try
         {
-            _ = SignedTransaction.FromBytes(bytes);
+            return SignedTransaction.FromBytes(bytes);
         }
         catch (ProtocolException exception)
         {

@@ -164,6 +164,8 @@ internal sealed class AccountSubmitter
         try
         {
             signed = await SignAsync(commands, offer, isStore, mayGuess && isAlone);
+            if (await UnknownSenders.RefuseAsync(_replica, signed, cancellationToken) is { } refusal)
+                return reply = refusal;
             Task<SubmissionReply> sending = SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellationToken);
             while (signed.Transaction.Nonce > LedgerNonce && !await Silent.WaitBrieflyForAsync(sending))
                 FillGapsBefore(signed.Transaction.Nonce);
