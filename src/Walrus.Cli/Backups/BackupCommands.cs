@@ -35,7 +35,7 @@ internal static class BackupCommands
         },
         new Option<string>("--encryption-key-file") { Description = $"The key of {From}.", HelpName = "FILE" },
         new Option<string>("--backup") { Description = $"The backup in {From}; by default, the newest.", HelpName = "NUMBER" },
-        Flag.Create(FromDisks, "Rebuild the data folder from the server's --disks. FILE is then optional, and gives only the keys."),
+        Flag.Create(FromDisks, $"Rebuild the data folder from the server's --disks. FILE or {From} then gives only the keys."),
         Flag.Create("--discard-newer", "Go back although the disks or the data folder have a newer ledger."),
         new Option<string>("--only") { Description = "Restore one part.", HelpName = "keys|ledger|names" }
             .Accept(static text => text is "keys" or "ledger" or "names", "keys, ledger or names"),

@@ -42,7 +42,7 @@ internal sealed partial class BackupCommands
         if (result.GetResult(_file) is { Tokens.Count: > 0 })
             return "Name either FILE or --from, not both.";
         if (!result.GetValue(_fromDisks) && (Has(_only) || Has(_withoutPacked)))
-            return "--from restores everything from one target. Leave out --only and --without-packed.";
+            return "--from takes neither --only nor --without-packed. To get only the keys back, add --from-disks to --only keys.";
         return Has(_keyFile) ? null : $"Name the backups' key with {BackupKey.Option}.";
     }
 

@@ -38,6 +38,9 @@ internal sealed class DiskRestore(
         await RecoveredKeys.ChooseAsync(keys, copied, request.Progress, cancellationToken);
 
         CopyMark mark = copies.Ledger.Mark;
+        if (mark.Disks is { } record)
+            RecoveredKeys.WarnOfMissingNodes(options, keys, DiskRecord.Parse(record), request.Progress);
+
         JournalRecord[] start = await copied.Records.Take(2).ToArrayAsync(cancellationToken);
         var founding = (JournalEntry.Founding)BcsFormat.FromBytes<JournalEntry>(start[0].Bytes.Span);
         SavedLedger ledger = new(mark.Position, mark.Head.Height, mark.Head.Epoch.Value)

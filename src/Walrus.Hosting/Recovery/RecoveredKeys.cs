@@ -1,6 +1,7 @@
 using Walrus.Client.Files;
 using Walrus.Client.Text;
 using Walrus.Hosting.Backups;
+using Walrus.Hosting.Hardware;
 using Walrus.Hosting.Options;
 using Walrus.Hosting.Recovery.Copies;
 using Walrus.Hosting.Recovery.Keys;
@@ -13,6 +14,8 @@ namespace Walrus.Hosting.Recovery;
 /// <summary>Finds the keys that <c>walrus restore --from-disks</c> needs.</summary>
 internal static class RecoveredKeys
 {
+    private const string Sources = "its archive as FILE, or --from TARGET --encryption-key-file KEY";
+
     /// <summary>
     /// Rebuilds the keys from the key shares on the disks, and adds the keys from the backup archive if one is given. Finding no keys is an
     /// error unless the server already has a cluster secret, a seed or key files.
@@ -31,7 +34,30 @@ internal static class RecoveredKeys
             return keys;
 
         string cause = ExplainAbsence(holders: disks.Count(static shares => shares.Count > 0));
-        throw Restore.Refuse($"{cause} The latest backup has the keys: walrus restore FILE --from-disks.");
+        throw Restore.Refuse($"{cause} The latest backup has the keys, so add {Sources}.");
+    }
+
+    /// <summary>
+    /// Warns of the nodes that were added after the backup of the keys. This is no refusal, because such a node may never have joined, and
+    /// the other nodes have the data.
+    /// </summary>
+    public static void WarnOfMissingNodes(ServerOptions options, KeyFiles keys, DiskRecord record, ProgressLog progress)
+    {
+        if (options is not { ClusterSecret: null, Seed: null })
+            return;
+        KeyFiles present = KeyFiles.Read(options.KeysFolder);
+        string[] missing =
+        [
+            .. from node in record.Disks.SelectMany(static disk => disk.Nodes).Distinct()
+               let file = $"{node}.account.key"
+               where !keys.ContainsKey(file) && !present.ContainsKey(file)
+               select node,
+        ];
+        if (missing is [])
+            return;
+        progress.Warn(
+            $"The keys of {HumanText.Names(missing)} are missing. A node that has joined stays down without them. If a later backup has "
+            + $"them, run `walrus restore --from-disks --only keys --replace` before you start the server, with {Sources}.");
     }
 
     /// <summary>

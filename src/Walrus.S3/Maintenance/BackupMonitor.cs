@@ -8,7 +8,7 @@ namespace Walrus.S3.Maintenance;
 
 /// <summary>
 /// Remembers the complete backups, and reports one that is overdue. The history is in <c>progress</c>, so all gateways of a cluster share
-/// it, and a restored server begins without one.
+/// it. No archive or snapshot has it.
 /// </summary>
 internal sealed class BackupMonitor(CatalogDatabase catalog, HealthRegistry health, NetworkClock clock)
 {

@@ -11,7 +11,7 @@ using Walrus.Runtime.Operations.Jobs;
 using Walrus.Runtime.Operations.Time;
 using Walrus.Runtime.Placement;
 using Walrus.Runtime.Replication.Replica;
-using Walrus.S3.Maintenance;
+using Walrus.S3.Catalog;
 
 namespace Walrus.Hosting.Backups.Restoring;
 
@@ -23,7 +23,7 @@ namespace Walrus.Hosting.Backups.Restoring;
 /// <param name="key">The key that the command has read, whose file may be a pipe. Without it, the job reads that file.</param>
 internal sealed class RefillJob(
     LedgerStore store, DataFolder data, RefillSource source, BlobRefiller refiller, LedgerReplica replica, CommitteeDirectory committees,
-    ClusterNodes cluster, IConfiguration configuration, NetworkClock clock, BackupMonitor? backups = null, BackupKey? key = null)
+    ClusterNodes cluster, IConfiguration configuration, NetworkClock clock, CatalogDatabase? catalog = null, BackupKey? key = null)
     : IJob
 {
     private const int BlobsAtOnce = 16;
@@ -162,11 +162,12 @@ internal sealed class RefillJob(
     /// </summary>
     private async Task RecallBackupsAsync(BackupTarget target, CancellationToken cancellationToken)
     {
-        if (backups is null || await store.FindNoteAsync(cancellationToken) is not { ReplacesOriginal: true })
+        if (catalog is null || await store.FindNoteAsync(cancellationToken) is not { ReplacesOriginal: true })
             return;
-        List<StoredBackup> earlier = await target.ReadIntactBackupsAsync(cancellationToken);
-        foreach (StoredBackup backup in earlier.Where(static backup => backup is { IsComplete: true, MayBeDrill: false }))
-            await backups.RecordAsync(backup.Taken, cancellationToken);
+        BackupHistory history = (await target.ReadIntactBackupsAsync(cancellationToken))
+            .Where(static backup => backup is { IsComplete: true, MayBeDrill: false })
+            .Aggregate(new BackupHistory([]), static (earlier, backup) => earlier.Add(backup.Taken));
+        await catalog.WriteAsync(history.Save, cancellationToken);
     }
 
     private async Task<List<BlobId>> TryAgainAsync(BackupTarget target, IEnumerable<BlobId> lost, CancellationToken cancellationToken)

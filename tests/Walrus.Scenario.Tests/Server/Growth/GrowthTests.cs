@@ -230,6 +230,31 @@ public sealed class GrowthTests : IAsyncDisposable
         await _server.AssertReadsAsync();
     }
 
+    [Fact, Suite(Suite.Disks)]
+    public async Task A_restore_from_the_disks_names_the_node_whose_keys_an_old_backup_lacks_and_a_later_one_supplies_them()
+    {
+        string older = Site.PathOf("older.zip"), later = Site.PathOf("later.zip");
+        Site.Options["keys-on-disks"] = "false";
+        await _server.FoundAsync();
+        (await RecoveryChecks.RunAsync(["backup", older, "--data", Site.Folder.Root])).Succeeded();
+        await AddDisksAsync(1);
+        (await RecoveryChecks.RunAsync(["backup", later, "--data", Site.Folder.Root])).Succeeded();
+        await _server.WaitForDateAsync("growth");
+        await _server.SettleAsync(nodes: 5);
+        await Site.StopAsync();
+        Directory.Delete(Site.Folder.Root, recursive: true);
+        string[] restore = ["restore", "--from-disks", "--data", Site.Folder.Root, .. SimulatedDisks.Option(_server.Listed)];
+
+        CommandRun lacking = await RecoveryChecks.RunAsync([.. restore, older]);
+        CommandRun completed = await RecoveryChecks.RunAsync([.. restore, later, "--only", "keys", "--replace"]);
+
+        Assert.Equal((0, 0), (lacking.ExitCode, completed.ExitCode));
+        Assert.Contains("The keys of node-4 are missing.", lacking.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("are missing", completed.Error, StringComparison.Ordinal);
+        await Site.RestartAsync();
+        Assert.Contains("node-4", ListMembers(await _server.Gateway.WaitForAsync("it is settled", DiskChecks.IsSettled)));
+    }
+
     /// <summary>Hides the target once the archive is restored, so that the restore is still waiting for it when it is stopped.</summary>
     private static async Task InterruptRestoreAsync(TargetOperator commands, string[] options)
     {

@@ -184,7 +184,7 @@ public sealed class KeysOnDisksTests : IAsyncDisposable
         await _site.StopAsync();
         _site.LoseDataFolder();
         (await _site.RunAsync("restore", "--from-disks"))
-            .WasRefused("with --keys-on-disks false. The latest backup has the keys: walrus restore FILE --from-disks");
+            .WasRefused("with --keys-on-disks false. The latest backup has the keys, so add its archive as FILE, or --from TARGET");
         _site.KeysOnDisks = null;
         await _site.RecoverAsync(_site.Archive);
         await _site.Services.Job("recovery_keys").SettleAsync(CancellationToken.None);

@@ -188,7 +188,7 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
         (await commands.TryRestoreAsync(machine.OptionsWithoutDisks)).WasRefused("Name the new disks with --disks");
         (await commands.TryRestoreAsync([.. machine.OptionsWithoutDisks, "--disks", machine.Site.PathOf("typo")])).WasRefused("not exist");
         (await commands.TryRestoreAsync([.. machine.Options, "--backup", "7"])).WasRefused("There is no backup 7");
-        (await commands.TryRestoreAsync([.. machine.Options, "--only", "names"])).WasRefused("Leave out --only", exitCode: 2);
+        (await commands.TryRestoreAsync([.. machine.Options, "--only", "names"])).WasRefused("neither --only", exitCode: 2);
         Assert.Contains("goes back to backup 1 of", (await commands.RestoreAsync([.. machine.Options, "--dry-run"])).Error);
         await File.WriteAllTextAsync(Path.Combine(machine.Target, TargetNames.Of(TargetNames.Archives, 1)), "damaged");
         (await commands.TryRestoreAsync(machine.Options)).WasRefused("Name an earlier one with --backup");
