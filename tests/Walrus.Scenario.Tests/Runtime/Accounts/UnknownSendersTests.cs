@@ -18,7 +18,7 @@ public sealed class UnknownSendersTests
     public async Task A_key_without_an_account_causes_no_block_and_can_send_as_soon_as_it_is_funded()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Silos = 2 });
-        using var stranger = Ed25519Account.FromSeed(Bytes.Random(seed: 1, 32));
+        using var stranger = Ed25519Account.FromSeed([.. Enumerable.Repeat((byte)7, 32)]);
         LedgerClient ledger = new(network.Gateway);
         TransactionBuilder burn = new TransactionBuilder().Add(new BurnWal(1));
         SignedTransaction signed =
