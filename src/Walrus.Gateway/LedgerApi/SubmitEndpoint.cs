@@ -28,6 +28,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrencyLimiter _limiter = Limiters.Create(Running);
+    private readonly UnknownSenders _unknownSenders = new(replica, clock);
 
     public void Map(IEndpointRouteBuilder routes) => routes.MapPost("/v1/ledger/transactions", reads.Guard(SubmitAsync));
 
@@ -40,7 +41,7 @@ internal sealed class SubmitEndpoint(LedgerReads reads, LedgerReplica replica, I
             ?? throw Refusals.Ledger(
                 ErrorStatus.ResourceExhausted, "RESOURCE_EXHAUSTED", "too many transactions are pending; try again later");
         byte[] bytes = await TransactionBody.ReadAsync(http);
-        SubmissionReply reply = await UnknownSenders.RefuseAsync(replica, Parse(bytes), http.RequestAborted)
+        SubmissionReply reply = await _unknownSenders.RefuseAsync(Parse(bytes), http.RequestAborted)
             ?? await SendAsync(new LedgerSubmission(bytes), http.RequestAborted);
         if (reply.Refusal is { } refusal)
             throw Refused(refusal);

@@ -14,8 +14,6 @@ namespace Walrus.Hosting.Recovery;
 /// <summary>Finds the keys that <c>walrus restore --from-disks</c> needs.</summary>
 internal static class RecoveredKeys
 {
-    private const string Sources = "its archive as FILE, or --from TARGET --encryption-key-file KEY";
-
     /// <summary>
     /// Rebuilds the keys from the key shares on the disks, and adds the keys from the backup archive if one is given. Finding no keys is an
     /// error unless the server already has a cluster secret, a seed or key files.
@@ -34,7 +32,8 @@ internal static class RecoveredKeys
             return keys;
 
         string cause = ExplainAbsence(holders: disks.Count(static shares => shares.Count > 0));
-        throw Restore.Refuse($"{cause} The latest backup has the keys, so add {Sources}.");
+        throw Restore.Refuse(
+            $"{cause} The latest backup has the keys, so add its archive as FILE, or --from TARGET --encryption-key-file KEY.");
     }
 
     /// <summary>
@@ -57,7 +56,7 @@ internal static class RecoveredKeys
             return;
         progress.Warn(
             $"The keys of {HumanText.Names(missing)} are missing. A node that has joined stays down without them. If a later backup has "
-            + $"them, run `walrus restore --from-disks --only keys --replace` before you start the server, with {Sources}.");
+            + "them, repeat this command with that backup and --only keys, before you start the server.");
     }
 
     /// <summary>

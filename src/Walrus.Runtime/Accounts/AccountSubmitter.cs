@@ -39,6 +39,7 @@ internal sealed class AccountSubmitter
     private readonly Ed25519Account _account;
     private readonly ILedgerOrderer _ledger;
     private readonly LedgerReplica _replica;
+    private readonly UnknownSenders _unknownSenders;
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
     private readonly Dictionary<TransactionDigest, ulong> _inFlight = [];
@@ -55,6 +56,7 @@ internal sealed class AccountSubmitter
         _account = account;
         _ledger = ledger;
         _replica = replica;
+        _unknownSenders = new UnknownSenders(replica, clock);
         _time = clock.Underlying;
         _localNonces = new NonceLeases(_time);
         Silent = SilentProcesses.None(clock);
@@ -164,7 +166,7 @@ internal sealed class AccountSubmitter
         try
         {
             signed = await SignAsync(commands, offer, isStore, mayGuess && isAlone);
-            if (await UnknownSenders.RefuseAsync(_replica, signed, cancellationToken) is { } refusal)
+            if (await _unknownSenders.RefuseAsync(signed, cancellationToken) is { } refusal)
                 return reply = refusal;
             Task<SubmissionReply> sending = SendAsync(new LedgerSubmission(signed.ToBytes()), by, cancellationToken);
             while (signed.Transaction.Nonce > LedgerNonce && !await Silent.WaitBrieflyForAsync(sending))

@@ -38,6 +38,8 @@ internal sealed class BucketGrain(
     // A failover of the database takes less time than this.
     private static readonly TimeSpan OutageGrace = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(10);
+
     private readonly Dictionary<string, Failure> _failures = [];
     private readonly MovePacer _pacer = new(traffic, clock);
 
@@ -114,12 +116,12 @@ internal sealed class BucketGrain(
         bool hasOwnAlarm = isBriefOutage || (earlier.Count == 0 && exception is S3Exception { LacksNodes: true });
         string? cause = hasOwnAlarm && work.Name != "lock" ? null : exception.Message;
         if (isBriefOutage)
-            return earlier with { RetryAt = now, Cause = cause };
+            return earlier with { RetryAt = now + OutagePause, Cause = cause };
         TimeSpan pause = work.RetryPause * (1 << Math.Min(earlier.Count, 3));
         return earlier with { Count = earlier.Count + 1, RetryAt = now + pause, Cause = cause };
     }
 
-    /// <summary>The failures of a task in a row. Those of a brief outage do not count, and the next round tries again.</summary>
+    /// <summary>The failures of a task in a row. Those of a brief outage do not count, and are retried soon.</summary>
     /// <param name="Cause">What <c>/health</c> reports, or null.</param>
     private sealed record Failure(int Count, DateTimeOffset Since, DateTimeOffset RetryAt, string? Cause);
 }

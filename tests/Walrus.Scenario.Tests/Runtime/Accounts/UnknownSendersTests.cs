@@ -15,7 +15,7 @@ public sealed class UnknownSendersTests
     private const int Attempts = 50;
 
     [Fact]
-    public async Task A_key_without_an_account_causes_no_block_and_can_send_as_soon_as_it_is_funded()
+    public async Task A_key_without_an_account_causes_few_blocks_and_can_send_as_soon_as_it_is_funded()
     {
         await using WalrusNetwork network = await WalrusNetwork.StartAsync(new() { Nodes = 4, Silos = 2 });
         using var stranger = Ed25519Account.FromSeed([.. Enumerable.Repeat((byte)7, 32)]);
@@ -33,7 +33,7 @@ public sealed class UnknownSendersTests
             Assert.Equal((Reason.EInsufficientBalance, Reason.EInsufficientBalance), (overHttp.Reason, own.Reason));
         }
 
-        // The network may write a few blocks of its own meanwhile.
+        // One refusal in two seconds may take a block.
         Assert.InRange(network.Ledger.Position - before, 0, Attempts / 2);
         AccountSubmitters otherSilo = network.Services(1).GetRequiredService<AccountSubmitters>();
         await otherSilo.For(network.Keys.Account(NetworkFounder.TreasuryAccount))

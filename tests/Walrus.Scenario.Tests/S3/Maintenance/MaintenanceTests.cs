@@ -177,7 +177,7 @@ public sealed class MaintenanceTests(Networks networks)
     }
 
     [Fact]
-    public async Task A_task_that_a_brief_outage_of_the_database_has_stopped_runs_in_the_next_round()
+    public async Task A_task_that_a_brief_outage_of_the_database_has_stopped_runs_again_within_seconds()
     {
         await using WalrusNetwork network = await networks.StartAsync(Database.Sqlite);
         TestBucket bucket = await TestBucket.CreateAsync(network);

@@ -246,7 +246,7 @@ public sealed class GrowthTests : IAsyncDisposable
         string[] restore = ["restore", "--from-disks", "--data", Site.Folder.Root, .. SimulatedDisks.Option(_server.Listed)];
 
         CommandRun lacking = await RecoveryChecks.RunAsync([.. restore, older]);
-        CommandRun completed = await RecoveryChecks.RunAsync([.. restore, later, "--only", "keys", "--replace"]);
+        CommandRun completed = await RecoveryChecks.RunAsync([.. restore, later, "--only", "keys"]);
 
         Assert.Equal((0, 0), (lacking.ExitCode, completed.ExitCode));
         Assert.Contains("The keys of node-4 are missing.", lacking.Error, StringComparison.Ordinal);

@@ -158,9 +158,13 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
     }
 
     [Fact]
-    public async Task A_target_gives_its_keys_to_a_recovery_from_the_disks_which_keeps_the_later_objects()
+    public async Task A_recovery_from_the_disks_takes_the_keys_from_the_last_backup_that_is_no_drill_and_keeps_the_later_objects()
     {
-        await using BlankMachine machine = new(lost, disks: 4);
+        await using BlankMachine machine = new(lost, disks: 4), drill = new(lost, disks: 1);
+        await drill.Commands.RestoreAsync(drill.Options);
+        await drill.Site.RestartAsync();
+        Assert.Equal(0, (await drill.Commands.TryBackUpAsync(drill.Options)).ExitCode);
+        await drill.Site.StopAsync();
         machine.Site.Options["keys-on-disks"] = "false";
         await machine.Commands.RestoreAsync([.. machine.Options, "--take-over"]);
         await machine.Site.RestartAsync();
@@ -168,8 +172,9 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
         await machine.Site.StopAsync();
         Directory.Delete(machine.Site.Folder.Root, recursive: true);
 
-        await machine.Commands.RestoreAsync([.. machine.Options, "--from-disks"]);
+        CommandRun run = await (machine.Commands with { Target = drill.Target }).RestoreAsync([.. machine.Options, "--from-disks"]);
 
+        Assert.Contains("The keys and the options come from backup 1 of", run.Error, StringComparison.Ordinal);
         await machine.Site.RestartAsync();
         await lost.VerifyAsync(machine.Gateway, machine.Site.Root);
         Assert.Equal("after the backup", await machine.Site.Root.SendAsync(HttpMethod.Get, "/in-full/later"));
