@@ -76,17 +76,14 @@ internal sealed partial class BackupCommands
         return hasRun ? await ReportTargetAsync(restore, parsed, RepeatOptions(given)) : await ReportUnchangedAsync(parsed);
     }
 
-    /// <summary>Fetches only a backup's archive, from which <c>--from-disks</c> takes the keys. A drill may have changed its own.</summary>
+    /// <summary>Fetches only a backup's archive, from which <c>--from-disks</c> takes the keys.</summary>
     private async Task<BackupArchive> FetchArchiveAsync(
         ServerOptions options, IConfiguration configuration, ParseResult parsed, ProgressLog progress, CancellationToken cancellationToken)
     {
         BackupKey key = BackupKey.Read(parsed.GetRequiredValue(_keyFile));
         using BackupTarget target = await SourceOf(parsed).OpenAsync(key, configuration, cancellationToken);
-        long? number = parsed.GetValue(_backup)
-            ?? (await target.ReadIntactBackupsAsync(cancellationToken)).FindLast(static backup => !backup.MayBeDrill)?.Number;
-        ChosenBackup chosen = await ChosenBackup.FindAsync(target, number, cancellationToken);
-        string doubt = chosen.Backup.MayBeDrill ? " Its server was restored, and may be a drill." : "";
-        progress.Tell($"The keys and the options come from backup {chosen.Backup.Number} of {HumanText.Time(chosen.Backup.Taken)}.{doubt}");
+        ChosenBackup chosen = await ChosenBackup.FindAsync(target, parsed.GetValue(_backup), cancellationToken);
+        progress.Tell($"Missing keys and options come from backup {chosen.Backup.Number} of {HumanText.Time(chosen.Backup.Taken)}.");
         return await chosen.OpenArchiveAsync(options.DataFolder, progress, cancellationToken);
     }
 

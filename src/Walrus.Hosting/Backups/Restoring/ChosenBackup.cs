@@ -14,7 +14,10 @@ internal sealed record ChosenBackup(BackupTarget Target, StoredBackup Backup)
         if (number is { } named && !numbers.Contains(named))
             throw Restore.Refuse($"There is no backup {named} in {target.Store.Place}. `walrus backup list` shows the others.");
 
-        return new ChosenBackup(target, await ReadAsync(number ?? numbers[^1], target.ReadBackupAsync, cancellationToken));
+        StoredBackup backup = await ReadAsync(number ?? numbers[^1], target.ReadBackupAsync, cancellationToken);
+        if (number is null)
+            await RivalBackups.RequireNoneAsync(target, backup, cancellationToken);
+        return new ChosenBackup(target, backup);
     }
 
     /// <param name="data">The data folder, whose disk holds a large archive meanwhile. The folder need not exist yet.</param>

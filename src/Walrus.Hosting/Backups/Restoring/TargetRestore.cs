@@ -37,8 +37,6 @@ internal sealed class TargetRestore(RestoreRequest request, IConfiguration confi
 
         ChosenBackup chosen = await ChosenBackup.FindAsync(target, number, cancellationToken);
         StoredBackup backup = chosen.Backup;
-        if (number is null)
-            await RivalBackups.RequireNoneAsync(target, backup, cancellationToken);
         if (!backup.IsComplete)
             Progress.Warn($"Backup {backup.Number} lacks {HumanText.Count(backup.Lost, "blob")} that its server could not read.");
         using BackupArchive archive = await chosen.OpenArchiveAsync(Options.DataFolder, Progress, cancellationToken);

@@ -158,7 +158,7 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
     }
 
     [Fact]
-    public async Task A_recovery_from_the_disks_takes_the_keys_from_the_last_backup_that_is_no_drill_and_keeps_the_later_objects()
+    public async Task A_recovery_from_the_disks_asks_which_servers_backup_has_the_keys_and_keeps_the_later_objects()
     {
         await using BlankMachine machine = new(lost, disks: 4), drill = new(lost, disks: 1);
         await drill.Commands.RestoreAsync(drill.Options);
@@ -171,10 +171,14 @@ public sealed class TargetRestoreTests(LostServer lost) : IClassFixture<LostServ
         await machine.Site.Root.SendAsync(HttpMethod.Put, "/in-full/later", [.. "after the backup"u8]);
         await machine.Site.StopAsync();
         Directory.Delete(machine.Site.Folder.Root, recursive: true);
+        TargetOperator commands = machine.Commands with { Target = drill.Target };
 
-        CommandRun run = await (machine.Commands with { Target = drill.Target }).RestoreAsync([.. machine.Options, "--from-disks"]);
+        CommandRun refused = await commands.TryRestoreAsync([.. machine.Options, "--from-disks"]);
+        CommandRun run = await commands.RestoreAsync([.. machine.Options, "--from-disks", "--backup", "1"]);
 
-        Assert.Contains("The keys and the options come from backup 1 of", run.Error, StringComparison.Ordinal);
+        Assert.NotEqual(0, refused.ExitCode);
+        Assert.Contains("and may be a drill. Backup 1 of", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("Missing keys and options come from backup 1 of", run.Error, StringComparison.Ordinal);
         await machine.Site.RestartAsync();
         await lost.VerifyAsync(machine.Gateway, machine.Site.Root);
         Assert.Equal("after the backup", await machine.Site.Root.SendAsync(HttpMethod.Get, "/in-full/later"));
