@@ -25,7 +25,7 @@ public sealed class NftSample : IAsyncLifetime
         string feed = Path.Combine(_folder.Path, "feed");
         await RunAsync("nuget", "locals", "global-packages", "--list");
         string machineCache = _output.Last(static line => line.Contains(": ", StringComparison.Ordinal)).Split(": ", 2)[1];
-        foreach (string package in new[] { "Core", "Ledger", "Client", "Aspire.Hosting" })
+        foreach (string package in new[] { "Sdk", "Aspire.Hosting" })
             await RunAsync("pack", $"src/Walrus.{package}", "--output", feed, $"-p:PackageVersion={Version}");
         await File.WriteAllTextAsync(Path.Combine(feed, "version"), Version);
 
