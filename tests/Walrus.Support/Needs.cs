@@ -5,7 +5,7 @@ namespace Walrus.Support;
 /// <summary>The tools that a test may need besides the .NET SDK. <c>tests/scripts/install.sh</c> shows how each is installed.</summary>
 public enum Tool
 {
-    /// <summary>bash, curl, openssl, git and the usual Unix commands.</summary>
+    /// <summary>bash, curl, openssl, git, jq and the usual Unix commands.</summary>
     Shell,
 
     /// <summary>The test runs as root.</summary>

@@ -11,7 +11,7 @@ refusal='exit 101 # Walrus.Cloud is installing tools for its tests.'
 # packages_of TOOL: its Debian packages, each as FILE=PACKAGE. A package is needed if its file is missing.
 packages_of() {
   case $1 in
-    Shell) echo /bin/kill=procps /usr/bin/curl=curl /usr/bin/openssl=openssl /usr/bin/git=git ;;
+    Shell) echo /bin/kill=procps /usr/bin/curl=curl /usr/bin/openssl=openssl /usr/bin/git=git /usr/bin/jq=jq ;;
     Hosts) echo /usr/sbin/ip=iproute2 /usr/sbin/nft=nftables "$(packages_of Shell)" ;;
     SlowLinks) echo /usr/bin/vde_switch=vde-switch /usr/bin/wirefilter=vde-wirefilter ;;
     S3Clients)
