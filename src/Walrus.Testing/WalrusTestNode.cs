@@ -79,7 +79,7 @@ public sealed class WalrusTestNode
     public IServiceProvider Services => _network.ServicesOfNode(Index);
 
     /// <summary>Returns the node's report of its own state.</summary>
-    public Task<NodeReport> ReportAsync() =>
+    internal Task<NodeReport> ReportAsync() =>
         _network.ServicesOfNode(Index).GetRequiredService<IGrainFactory>().GetGrain<INodeGrain>($"node-{Index}").ReportAsync();
 
     /// <summary>The name that the operator gave the node.</summary>
@@ -101,7 +101,7 @@ public sealed class WalrusTestNode
     }
 
     /// <summary>Registers a new node on the ledger, so that accounts can stake with it.</summary>
-    public async Task RegisterAsync(NodeVotes votes, ushort commissionBp = 0)
+    internal async Task RegisterAsync(NodeVotes votes, ushort commissionBp = 0)
     {
         using Ed25519Account account = _network.Keys.Account(Name);
         await _network.Holder.PayAsync(account.Address, StakingUnit);
@@ -117,7 +117,7 @@ public sealed class WalrusTestNode
     }
 
     /// <summary>Changes the node's votes on prices and capacity.</summary>
-    public Task VoteAsync(NodeVotes votes) => SubmitAsync(new SetNodeVotes(Id, votes));
+    internal Task VoteAsync(NodeVotes votes) => SubmitAsync(new SetNodeVotes(Id, votes));
 
     /// <summary>Stops accepting stake.</summary>
     public Task RetireAsync() => SubmitAsync(new RetireNode(Id));
