@@ -99,6 +99,9 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: ./pack --release
       - name: Draft the release
         working-directory: artifacts/release

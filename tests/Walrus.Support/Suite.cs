@@ -84,7 +84,7 @@ public enum Suite
     /// <summary>Builds the NuGet packages from a fresh clone, and uses them as the documentation describes.</summary>
     Packages,
 
-    /// <summary>Tests of the public API and of the release archives, including runs under Wine and qemu.</summary>
+    /// <summary>Tests of the release archives, including runs under Wine and qemu.</summary>
     Release,
 }
 

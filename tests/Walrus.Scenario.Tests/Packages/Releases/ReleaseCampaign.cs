@@ -115,7 +115,8 @@ public sealed class ReleaseCampaign(ReleaseFolder release, ITestOutputHelper out
     public async Task The_ARM64_archive_works_under_qemu()
     {
         string folder = await release.UnpackAsync("linux-arm64", _user);
-        string[] qemu = [SingleMapping, "qemu-aarch64", "-cpu", "cortex-a72", "-L", Path.Combine(Repository.Root, "artifacts", "arm64")];
+        // .NET ignores precompiled code on a processor without ARM's LSE instructions, such as the Cortex-A72.
+        string[] qemu = [SingleMapping, "qemu-aarch64", "-cpu", "cortex-a76", "-L", Path.Combine(Repository.Root, "artifacts", "arm64")];
         await PassVectorsAsync("linux-arm64", folder, qemu);
         await StoreKillAndReadAsync(folder, qemu, "");
     }
