@@ -14,11 +14,10 @@ packages_of() {
     Shell) echo /bin/kill=procps /usr/bin/curl=curl /usr/bin/openssl=openssl /usr/bin/git=git /usr/bin/jq=jq ;;
     Hosts) echo /usr/sbin/ip=iproute2 /usr/sbin/nft=nftables "$(packages_of Shell)" ;;
     SlowLinks) echo /usr/bin/vde_switch=vde-switch /usr/bin/wirefilter=vde-wirefilter ;;
-    S3Clients)
+    S3Clients | LatestS3Clients)
       echo /usr/bin/aws=awscli /usr/lib/python3/dist-packages/boto3=python3-boto3
       echo /usr/bin/rclone=rclone /usr/bin/restic=restic "$(packages_of Shell)"
       ;;
-    LatestS3Clients) echo /usr/bin/node=nodejs "$(packages_of S3Clients)" ;;
     Chromium) echo /usr/bin/chromium-headless-shell=chromium-headless-shell ;;
     Compose) echo /usr/bin/docker-compose=docker-compose ;;
     Containers) echo "$(packages_of Ext4)" /usr/sbin/ip=iproute2 "$(packages_of Shell)" ;;
@@ -67,7 +66,7 @@ fetch() {
     LatestS3Clients)
       from_npm s3-sdks @aws-sdk/client-s3@3.1203.0 @aws-sdk/lib-storage@3.1203.0 @aws-sdk/s3-request-presigner@3.1203.0 minio@8.0.7 \
         zod@4.7.4 @aws-lambda-powertools/parser@2.35.0
-      from_conda_forge s3-clients tofu awscli boto3 rclone restic s5cmd minio-client s3cmd django django-storages opentofu
+      from_conda_forge s3-clients tofu awscli boto3 rclone restic s5cmd minio-client s3cmd django django-storages opentofu 'nodejs>=26'
       # s3fs pins its own boto3.
       from_conda_forge s3-python python minio 's3fs>=2025' boto3
       ;;
