@@ -100,7 +100,11 @@ public sealed class WalrusTestNode
         }
     }
 
-    /// <summary>Registers a new node on the ledger, so that accounts can stake with it.</summary>
+    /// <summary>Registers a newcomer on the ledger, so that accounts can stake with it. It votes as a current member does.</summary>
+    public Task RegisterAsync() => RegisterAsync(_network.Ledger.Read(
+        static machine => machine.Nodes().First(node => machine.CurrentCommittee.Find(node.Id) is not null).Votes));
+
+    /// <summary>Registers a newcomer with its own votes on prices and capacity.</summary>
     internal async Task RegisterAsync(NodeVotes votes, ushort commissionBp = 0)
     {
         using Ed25519Account account = _network.Keys.Account(Name);

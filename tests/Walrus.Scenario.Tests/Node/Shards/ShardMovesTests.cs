@@ -167,7 +167,7 @@ public sealed class ShardMovesTests
     /// <summary>Registers and stakes the newcomer. Afterwards it is in the committee, and a quorum of nodes have their shards.</summary>
     private static async Task JoinAsync(WalrusNetwork network)
     {
-        await network.Nodes[Newcomer].RegisterAsync(new NodeVotes(100, 2000, 0, 1UL << 36));
+        await network.Nodes[Newcomer].RegisterAsync();
         await network.Holder.StakeAsync(network.Nodes[Newcomer], Share);
         await network.Clock.AdvanceEpochsAsync(1, Test);
         Assert.True(network.Nodes[Newcomer].Weight >= 5);
