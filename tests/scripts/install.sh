@@ -66,7 +66,7 @@ fetch() {
     LatestS3Clients)
       from_npm s3-sdks @aws-sdk/client-s3@3.1203.0 @aws-sdk/lib-storage@3.1203.0 @aws-sdk/s3-request-presigner@3.1203.0 minio@8.0.7 \
         zod@4.7.4 @aws-lambda-powertools/parser@2.35.0
-      from_conda_forge s3-clients tofu awscli boto3 rclone restic s5cmd minio-client s3cmd django django-storages opentofu 'nodejs>=26'
+      from_conda_forge s3-clients node awscli boto3 rclone restic s5cmd minio-client s3cmd django django-storages opentofu 'nodejs>=26'
       # s3fs pins its own boto3.
       from_conda_forge s3-python python minio 's3fs>=2025' boto3
       ;;
